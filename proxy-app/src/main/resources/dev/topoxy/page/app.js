@@ -87,10 +87,10 @@ function SignedIn() {
 
 function App() {
   const [login, setLogin] = useState();
-  useEffect(() => whenUnauthorized(wrongToken => setLogin({wrongToken})), []);
+  useEffect(() => whenUnauthorized(refusal => setLogin({refusal})), []);
   return login === undefined
     ? html`<${SignedIn} />`
-    : html`<${Login} wrongToken=${login.wrongToken} onToken=${() => setLogin(undefined)} />`;
+    : html`<${Login} refusal=${login.refusal} onToken=${() => setLogin(undefined)} />`;
 }
 
 /** Requests early what takes longest, if the page opens with an application. The proxy keeps the drawing for the view. */

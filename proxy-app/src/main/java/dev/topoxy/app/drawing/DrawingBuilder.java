@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -51,8 +52,13 @@ final class DrawingBuilder {
      */
     private Row[] addElements(List<Diagram.Shape> shapes, List<Line> lines, String applicationId) {
         Row[] rows = new Row[shapes.size()];
+        Set<Integer> withSuccessor = lines.stream()
+                .filter(line -> shapes.get(line.to()).kind().isStep())
+                .map(Line::from)
+                .collect(Collectors.toSet());
         for (List<Integer> chain : StepChains.of(shapes, lines)) {
-            Element element = Element.ofChain(chain.stream().map(shapes::get).toList());
+            boolean isTerminal = !withSuccessor.contains(chain.get(chain.size() - 1));
+            Element element = Element.ofChain(chain.stream().map(shapes::get).toList(), isTerminal);
             elements.add(element);
             for (int i = 0; i < chain.size(); i++) {
                 rows[chain.get(i)] = new Row(element, i);

@@ -21,6 +21,9 @@ final class Element {
     private static final int TOPIC_HEIGHT = 40;
     private static final int APPLICATION_HEIGHT = 44;
 
+    /** Room for the widest latency, such as "119 min", and its distance from the name. */
+    private static final int LATENCY_WIDTH = 66;
+
     /** One of the shapes of an element. Only chains have more than one row. */
     record Row(Element element, int index) {
 
@@ -62,14 +65,18 @@ final class Element {
     }
 
     /**
-     * Creates the element of a chain of steps. Sources and sinks get extra width, in which the web page shows their
-     * latency.
+     * Creates the element of a chain of steps. Kafka Streams measures the latency at sources and at steps without a
+     * successor, so these get extra width, in which the web page shows it.
+     *
+     * @param isTerminal whether no step follows the chain
      */
-    static Element ofChain(List<Shape> steps) {
+    static Element ofChain(List<Shape> steps, boolean isTerminal) {
         int width = 100;
-        for (Shape step : steps) {
-            int latency = step.kind() == Kind.PROCESSOR ? 14 : 56;
-            width = Math.max(width, 29 + Label.width(ShortNames.step(step).label()) + latency);
+        for (int i = 0; i < steps.size(); i++) {
+            Shape step = steps.get(i);
+            boolean hasLatency = step.kind() != Kind.PROCESSOR || (isTerminal && i == steps.size() - 1);
+            int latency = hasLatency ? LATENCY_WIDTH : 0;
+            width = Math.max(width, 29 + Label.width(ShortNames.step(step).label()) + latency + 14);
         }
         return new Element(steps, "", width, 2 * ROWS_PADDING + ROW_HEIGHT * steps.size());
     }

@@ -1,7 +1,8 @@
-import {html, useEffect, useLayoutEffect, useRef, useState} from '../lib/preact.js';
+import {html, useEffect, useLayoutEffect, useRef} from '../lib/preact.js';
 import {Camera} from '../lib/camera.js';
+import {PHONE} from '../lib/media.js';
 import {savePng, saveSvg} from '../lib/picture.js';
-import {useShortcut} from '../lib/shortcuts.js';
+import {useMenu} from '../lib/shortcuts.js';
 import {Icon} from './icons.js';
 
 const DIRECTIONS = {ArrowUp: [0, -1], ArrowDown: [0, 1], ArrowLeft: [-1, 0], ArrowRight: [1, 0]};
@@ -48,14 +49,13 @@ function Minimap({drawing, notes, view, onMove}) {
 }
 
 function Export({group, drawing, name}) {
-  const [open, setOpen] = useState(false);
-  useShortcut('Escape', () => setOpen(false));
+  const {ref, open, setOpen} = useMenu();
   const save = action => () => {
     setOpen(false);
     action(group.current.firstElementChild, drawing, name);
   };
   return html`
-    <div class="tool menu">
+    <div class="tool menu" ref=${ref}>
       <button class="tool-button" type="button" aria-expanded=${String(open)} onClick=${() => setOpen(!open)}>
         <${Icon} name="export" /> Export
       </button>
@@ -71,7 +71,8 @@ function Export({group, drawing, name}) {
  * Shows a drawing that people can move and zoom, by mouse, touch and keyboard.
  *
  * @param selected id of the selected node; the stage moves to it when it changes
- * @param troubled ids of the nodes with problems, which the stage opens with; without any, it shows everything
+ * @param troubled ids of the nodes with problems, which the stage opens with; without any, it shows everything, or on a
+ *     phone the start of the flow
  * @param onSelect called with the id of a node
  * @param tools more buttons
  * @param small whether the stage is a small part of a page, with room only for the zoom buttons
@@ -90,10 +91,14 @@ export function Stage({drawing, notes, name, label, selected, troubled = [], onS
   const focused = () => document.activeElement.closest?.('[data-id]') ?? undefined;
 
   useLayoutEffect(() => {
-    const start = () => camera.current.start([
-      ...[selected, ...troubled].flatMap(id => nodes().filter(node => node.dataset.id === id)),
-      ...CHANGES.flatMap(selector => [...group.current.querySelectorAll(selector)]),
-    ]);
+    function start() {
+      const important = [
+        ...[selected, ...troubled].flatMap(id => nodes().filter(node => node.dataset.id === id)),
+        ...CHANGES.flatMap(selector => [...group.current.querySelectorAll(selector)]),
+      ];
+      const topmost = () => nodes().sort((one, other) => one.getBBox().y - other.getBBox().y).slice(0, 1);
+      camera.current.start(important.length === 0 && matchMedia(PHONE).matches ? topmost() : important);
+    }
     camera.current = new Camera(svg.current, group.current, drawing, visible => {
       const x = Math.max(0, visible.x);
       const y = Math.max(0, visible.y);

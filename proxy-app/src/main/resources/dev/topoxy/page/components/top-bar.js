@@ -5,6 +5,7 @@ import {clock, zone} from '../lib/format.js';
 import {timeOf} from '../lib/live.js';
 import {readable} from '../lib/names.js';
 import {href, navigate} from '../lib/router.js';
+import {useMenu} from '../lib/shortcuts.js';
 import {withStorage} from '../lib/storage.js';
 import {Icon} from './icons.js';
 import {Search} from './search.js';
@@ -38,12 +39,13 @@ function signOut() {
 /** Shows who has signed in, and which applications they see. */
 function Account() {
   const caller = useCaller();
+  const {ref, open, setOpen} = useMenu();
   if (caller === undefined || caller.login === 'none') {
     return null;
   }
   const patterns = list => list.includes('*') ? 'all applications' : list.join(', ');
   return html`
-    <details class="account">
+    <details class="account" ref=${ref} open=${open} onToggle=${event => setOpen(event.target.open)}>
       <summary><${Icon} name="user" /><span>${readable(caller.name, 40)}</span></summary>
       <div class="card">
         <dl>

@@ -6,7 +6,10 @@ export const NO_RESPONSE = 'The proxy does not respond.';
 
 const SILENCE_MS = 45_000;
 const FIRST_EVENT_MS = 5_000;
-let token = withStorage(() => sessionStorage.getItem('token')) ?? '';
+
+/** The last token that the proxy has accepted. Only that one survives a reload. */
+let accepted = withStorage(() => sessionStorage.getItem('token')) ?? '';
+let token = accepted;
 let onUnauthorized = () => {};
 
 /** An error response, or a proxy that does not respond. If it is `permanent`, another attempt would fail, too. */
@@ -19,7 +22,7 @@ class ApiError extends Error {
   }
 }
 
-/** Calls back when a request needs a token. The argument is whether the page already has one, which is then wrong. */
+/** Calls back when a request needs a token. The argument says why the page's token is refused, if it has one. */
 export function whenUnauthorized(callback) {
   onUnauthorized = callback;
 }
@@ -27,13 +30,23 @@ export function whenUnauthorized(callback) {
 export function setToken(text) {
   // Copied text can contain invisible characters, which are not allowed in a header.
   token = text.replace(/[^\x21-\x7e]/g, '');
-  withStorage(() => sessionStorage.setItem('token', token));
+  keep('');
+}
+
+function keep(valid) {
+  accepted = valid;
+  withStorage(() => sessionStorage.setItem('token', valid));
+}
+
+function whyRefused() {
+  return token === accepted ? 'Your token is no longer valid. It was revoked or replaced.' : 'This token is not correct.';
 }
 
 async function request(path, signal, body) {
+  const sent = token;
   let response;
   try {
-    const headers = token === '' ? {} : {Authorization: 'Bearer ' + token};
+    const headers = sent === '' ? {} : {Authorization: 'Bearer ' + sent};
     response = await fetch('api/v1/' + path, {method: body === undefined ? 'GET' : 'POST', body, signal, headers, redirect: 'manual'});
   } catch (error) {
     throw signal?.aborted ? error : new ApiError(NO_RESPONSE);
@@ -44,13 +57,16 @@ async function request(path, signal, body) {
       throw new ApiError('The reverse proxy asks you to sign in. Reload the page.', response.status);
     }
     if (response.status === 401) {
-      onUnauthorized(token !== '');
+      onUnauthorized(token === '' ? undefined : whyRefused());
     }
     const retryAfter = response.headers.get('Retry-After');
     // Without a detail, the response may come from a reverse proxy while Topoxy restarts.
     const permanent = [400, 503].includes(response.status) && retryAfter === null && problem.detail !== undefined;
     throw new ApiError(problem.detail ?? 'The proxy responded with status ' + response.status + '.', response.status,
         Number(retryAfter), permanent);
+  }
+  if (sent === token && token !== accepted) {
+    keep(token);
   }
   return response;
 }

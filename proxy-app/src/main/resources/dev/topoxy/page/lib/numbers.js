@@ -169,7 +169,7 @@ export class ChangeNotes {
         : {note: change === 'added' ? 'new' : change === 'removed' ? 'no longer used' : 'kept'};
     }
     if (this.returningStores.has(name)) {
-      return loses ? {note: 'may have a gap', tone: 'loss'} : {note: 'earlier contents'};
+      return loses ? {note: 'may have a gap', tone: 'loss'} : {note: 'old contents'};
     }
     if (!loses) {
       const kept = this.incomplete ? undefined : 'kept';

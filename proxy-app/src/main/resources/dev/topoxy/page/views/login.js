@@ -2,7 +2,7 @@ import {html, useState} from '../lib/preact.js';
 import {setToken} from '../lib/api.js';
 
 /** Asks for the token that protects the admin port. */
-export function Login({wrongToken, onToken}) {
+export function Login({refusal, onToken}) {
   const [text, setText] = useState('');
   return html`
     <main class="card login" id="main">
@@ -17,7 +17,7 @@ export function Login({wrongToken, onToken}) {
         <label for="token">Token</label>
         <input id="token" type="password" autocomplete="current-password" required value=${text}
             onInput=${event => setText(event.target.value)} />
-        ${wrongToken && html`<p role="alert">This token is not correct.</p>`}
+        ${refusal && html`<p role="alert">${refusal}</p>`}
         <button class="button">Sign in</button>
       </form>
     </main>`;

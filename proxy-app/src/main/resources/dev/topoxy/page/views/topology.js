@@ -1,6 +1,7 @@
-import {html, useEffect, useMemo, useState} from '../lib/preact.js';
+import {html, useMemo, useState} from '../lib/preact.js';
 import {problemTitle} from '../lib/format.js';
 import {useJson, useText} from '../lib/live.js';
+import {PHONE, useMedia} from '../lib/media.js';
 import {encode} from '../lib/names.js';
 import {LiveNumbers, topicUsers} from '../lib/numbers.js';
 import {brief, nodeOf, placeOf} from '../lib/problems.js';
@@ -17,19 +18,7 @@ import {PublishButton} from '../components/publish.js';
 import {Stage} from '../components/stage.js';
 import {Caution, Sentence} from '../components/text.js';
 
-const PHONE = '(max-width: 760px)';
 const EMPTY = {shapes: [], frames: [], edges: []};
-
-function useMedia(query) {
-  const [matches, setMatches] = useState(() => matchMedia(query).matches);
-  useEffect(() => {
-    const media = matchMedia(query);
-    const update = () => setMatches(media.matches);
-    media.addEventListener('change', update);
-    return () => media.removeEventListener('change', update);
-  }, [query]);
-  return matches;
-}
 
 /** Opens what a problem is about: a node of the drawing, or another tab. */
 function open(problem, cluster, app) {

@@ -89,7 +89,7 @@ export function Store({shape, note, selected}) {
       <path class="lid" d="M${x} ${y + 6}a${half} 6 0 0 0 ${width} 0a${half} 6 0 0 0 ${-width} 0z" />
       <${Sign} change=${change} x=${x + 9} y=${y + 20} />
       ${lines.map((line, i) => html`<text class="name" x=${middle} y=${top + i * 13}>${line}</text>`)}
-      ${note.note && html`<text class="note" x=${middle}
+      ${note.note && html`<text class="note" x=${x + half}
           y=${top + lines.length * 13}>${shorten(note.note, width - 8, '600 12px')}</text>`}
     </g>`;
 }

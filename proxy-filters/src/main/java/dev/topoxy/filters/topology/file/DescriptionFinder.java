@@ -87,7 +87,7 @@ final class DescriptionFinder {
 
     private static List<Statement> parse(Line line, int start) throws TopologyFormatException {
         if (line.text().indexOf(UNDECODABLE, start) >= 0) {
-            throw line.error("is neither UTF-8 nor UTF-16: save the file in one of these encodings");
+            throw line.error("is neither UTF-8 nor UTF-16: save the text in one of these encodings");
         }
         return Statement.parse(line, start);
     }

@@ -49,7 +49,7 @@ final class NodeText {
     /** Returns an arrow, or empty if this type of node has none in that direction. */
     Optional<Arrow> arrow(String direction) throws TopologyFormatException {
         if (needs(direction) && !arrows.containsKey(direction)) {
-            throw line().error("is not followed by its line with " + direction + ": the file is cut off or damaged");
+            throw line().error("is not followed by its line with " + direction + ": the text is cut off or damaged");
         }
         return Optional.ofNullable(arrows.get(direction));
     }

@@ -59,7 +59,7 @@ final class SubtopologyText {
     /** Returns the nodes sorted by name, which is the order in the descriptions that clients send. */
     List<Node> nodes() throws TopologyFormatException {
         if (nodes.isEmpty()) {
-            throw heading.line().error("has no nodes: the file is cut off or damaged");
+            throw heading.line().error("has no nodes: the text is cut off or damaged");
         }
         Map<String, Set<String>> successors = successorsByPredecessors();
         List<Node> result = new ArrayList<>();
@@ -116,7 +116,7 @@ final class SubtopologyText {
             if (name == null) {
                 throw arrow.line()
                         .error("names " + LogText.quoted(parts.get(start))
-                                + ", which its subtopology does not define: the file is cut off or damaged");
+                                + ", which its subtopology does not define: the text is cut off or damaged");
             }
             resolved.add(name);
             start = end;

@@ -48,7 +48,7 @@ final class TopologyText {
         List<List<Statement>> found = DescriptionFinder.find(PrintedLines.of(text));
         if (found.isEmpty()) {
             throw new TopologyFormatException(
-                    "there is no subtopology: the file must contain the output of Topology#describe()");
+                    "there is no subtopology: the text must contain the output of Topology#describe()");
         }
         StreamsGroupTopologyDescription first = parse(found.get(0));
         for (List<Statement> other : found.subList(1, found.size())) {
@@ -128,7 +128,7 @@ final class TopologyText {
                 previous = heading.id();
             }
             if (heading.id() >= parts.size()) {
-                throw heading.line().error("has an id that shows that another subtopology is missing from the file");
+                throw heading.line().error("has an id that shows that another subtopology is missing from the text");
             }
         }
     }
@@ -145,7 +145,7 @@ final class TopologyText {
                         && sink.topic().filter(topic -> !read.contains(topic)).isPresent()
                         && isRepartitioning(sink, subtopology)) {
                     throw Objects.requireNonNull(definitions.get(sink.name()))
-                            .error("writes a repartition topic that no source reads: the file is cut off");
+                            .error("writes a repartition topic that no source reads: the text is cut off");
                 }
             }
         }

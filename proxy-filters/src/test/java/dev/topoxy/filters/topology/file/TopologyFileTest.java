@@ -229,7 +229,9 @@ class TopologyFileTest {
         assertThatThrownBy(() -> TopologyFile.parse(content))
                 .isInstanceOf(TopologyFormatException.class)
                 .hasMessageStartingWith("line " + line + ": ")
-                .hasMessageContaining(problem);
+                .hasMessageContaining(problem)
+                .as("the text may have been pasted")
+                .hasMessageNotContaining("the file");
     }
 
     @Test
