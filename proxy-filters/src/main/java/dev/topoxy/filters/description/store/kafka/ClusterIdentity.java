@@ -1,18 +1,11 @@
 package dev.topoxy.filters.description.store.kafka;
 
+import dev.topoxy.filters.client.ClusterIdQuery;
 import dev.topoxy.filters.client.KafkaAccess;
-import dev.topoxy.filters.support.TaskRunner;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.AdminClientConfig;
 import org.apache.kafka.clients.producer.ProducerRecord;
-import org.apache.kafka.common.KafkaException;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The Kafka cluster for which a {@code kafka} description store keeps topology descriptions, with the cluster id once
@@ -20,10 +13,6 @@ import org.slf4j.LoggerFactory;
  * cluster in a header. Earlier Topoxy releases neither write nor read that header. Thread-safe.
  */
 public final class ClusterIdentity {
-
-    private static final int ASK_TIMEOUT_MS = 5_000;
-
-    private static final Logger log = LoggerFactory.getLogger(ClusterIdentity.class);
 
     private final KafkaAccess access;
     private volatile CompletionStage<?> clientsMayStart = CompletableFuture.completedFuture(null);
@@ -87,32 +76,7 @@ public final class ClusterIdentity {
     /** Asks the brokers for the id once, in the background. */
     void askForId() {
         hasAsked = true;
-        try {
-            Admin admin = access.admin(Map.of(
-                    AdminClientConfig.RECONNECT_BACKOFF_MS_CONFIG,
-                    ASK_TIMEOUT_MS / 2,
-                    AdminClientConfig.RECONNECT_BACKOFF_MAX_MS_CONFIG,
-                    ASK_TIMEOUT_MS,
-                    AdminClientConfig.REQUEST_TIMEOUT_MS_CONFIG,
-                    ASK_TIMEOUT_MS,
-                    AdminClientConfig.DEFAULT_API_TIMEOUT_MS_CONFIG,
-                    ASK_TIMEOUT_MS));
-            CompletableFuture<Void> unused = admin.describeCluster()
-                    .clusterId()
-                    .toCompletionStage()
-                    .toCompletableFuture()
-                    .thenAccept(this::learnId)
-                    .whenCompleteAsync(
-                            (learned, failure) -> {
-                                if (failure != null) {
-                                    access.recovery().checkCredentials(Map.of());
-                                }
-                                admin.close(Duration.ZERO);
-                            },
-                            TaskRunner.SYSTEM.executor("close-client"));
-        } catch (KafkaException e) {
-            log.debug("Cannot ask {} for the cluster id", access, e);
-        }
+        ClusterIdQuery.start(access, this::learnId);
     }
 
     /** Adds the header that names this cluster to a record that is about to be written. */
