@@ -9,7 +9,6 @@ import dev.topoxy.app.config.ConfigLoader;
 import dev.topoxy.app.config.InvalidConfigException;
 import dev.topoxy.app.config.ProxyConfig;
 import dev.topoxy.app.config.cluster.ClusterConfig;
-import dev.topoxy.app.config.cluster.DefaultDirectory;
 import dev.topoxy.app.logging.LogbackProvider;
 import dev.topoxy.app.startup.ConfigFile;
 import dev.topoxy.app.startup.ConfigSummary;
@@ -203,7 +202,7 @@ public final class Topoxy {
         List<String> warnings = new ArrayList<>(ConfigSummary.warnings(config));
         for (ClusterConfig cluster : config.clusters()) {
             String prefix = "cluster '" + cluster.name() + "': ";
-            DefaultDirectory.problem(cluster).ifPresent(errors::add);
+            cluster.defaultStoreProblem().ifPresent(errors::add);
             try {
                 if (cluster.topologyDescription().isPresent()) {
                     PluginCheck.checkStart(cluster.topologyDescription().get())

@@ -3,10 +3,13 @@ package dev.topoxy.store;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.topoxy.app.cli.Command;
 import dev.topoxy.app.cli.CommandException;
+import dev.topoxy.testkit.ClusterSpec;
+import dev.topoxy.testkit.Coordinators;
 import dev.topoxy.testkit.FreePorts;
 import dev.topoxy.testkit.KafkaArtifacts;
 import dev.topoxy.testkit.KafkaCluster;
@@ -15,6 +18,10 @@ import dev.topoxy.testkit.RawClient;
 import dev.topoxy.testkit.RawMember;
 import dev.topoxy.testkit.SharedBrokers;
 import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -23,6 +30,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.Admin;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -41,6 +49,9 @@ class DefaultStoreIT {
                   <-- source
             """;
 
+    private static final String STORE_WORKS = "\"store of main\",\"ok\":true";
+    private static final HttpClient HTTP = HttpClient.newHttpClient();
+
     private final KafkaCluster cluster = SharedBrokers.of(KafkaArtifacts.V4_3);
     private final int admin = FreePorts.one();
 
@@ -57,9 +68,13 @@ class DefaultStoreIT {
     }
 
     private ProxyProcess start(int adminPort, String... more) {
+        return start(cluster.bootstrap(), adminPort, more);
+    }
+
+    private ProxyProcess start(String servers, int adminPort, String... more) {
         String listen = "127.0.0.1:" + FreePorts.consecutive(ProxyProcess.PORTS);
         Stream<String> options = Stream.of(
-                "--bootstrap-servers=" + cluster.bootstrap(),
+                "--bootstrap-servers=" + servers,
                 "--listen=" + listen,
                 "--admin-listen=127.0.0.1:" + adminPort,
                 "--admin-publish=anyone");
@@ -94,7 +109,38 @@ class DefaultStoreIT {
                 .findValuesAsText("type");
     }
 
+    /** Returns the body of a response of the admin port. */
+    private static String get(int adminPort, String path) throws IOException, InterruptedException {
+        var request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + adminPort + path))
+                .timeout(Duration.ofMinutes(1));
+        return HTTP.send(request.build(), HttpResponse.BodyHandlers.ofString()).body();
+    }
+
+    private static void awaitStore(int adminPort) {
+        await().ignoreExceptions().until(() -> get(adminPort, "/readyz").contains(STORE_WORKS));
+    }
+
+    private void awaitDescription(String group, String topic) {
+        await().ignoreException(CommandException.class)
+                .until(() -> run("describe", group).contains(topic));
+    }
+
+    private void awaitOnly(String shown, String old) {
+        await().ignoreExceptions().untilAsserted(() -> {
+            assertThat(get(admin, "/readyz")).contains(STORE_WORKS);
+            assertThat(get(admin, "/api/v1/clusters/main/applications") + run("groups"))
+                    .contains(shown)
+                    .doesNotContain(old);
+        });
+    }
+
     private RawMember joinAndPush(RawClient client, String group) throws IOException {
+        return joinAndPush(cluster, client, group);
+    }
+
+    private RawMember joinAndPush(KafkaCluster cluster, RawClient client, String group) throws IOException {
+        awaitStore(admin);
+        Coordinators.awaitReady(cluster);
         cluster.createTopics(1, group + "-in");
         RawMember member = RawMember.of(client, group, "m");
         member.join(group + "-in");
@@ -112,7 +158,7 @@ class DefaultStoreIT {
             proxy.kill9();
             proxy.restart();
 
-            assertThat(run("describe", "default-pushed")).contains("default-pushed-in");
+            awaitDescription("default-pushed", "default-pushed-in");
             assertThat(run("describe", "default-published")).contains("published-out");
         }
     }
@@ -141,11 +187,123 @@ class DefaultStoreIT {
     }
 
     @Test
-    void a_gateway_that_cannot_use_the_directory_names_the_choices() throws Exception {
-        try (ProxyProcess first = start(admin)) {
-            assertThatThrownBy(() -> start(FreePorts.one()).close())
-                    .hasMessageContainingAll("is used by another process", "--topology-plugin", "kafka", "memory");
-            assertThat(first.jvm().isAlive()).isTrue();
+    void another_name_of_the_same_broker_leads_to_the_same_store() throws Exception {
+        String port = cluster.bootstrap().replaceFirst(".*:", "");
+        try (ProxyProcess proxy = start("127.0.0.1:" + port, admin)) {
+            awaitStore(admin);
+            publish("default-renamed");
+        }
+        try (ProxyProcess proxy = start("localhost:" + port, admin)) {
+            awaitStore(admin);
+            assertThat(run("describe", "default-renamed")).contains("published-out");
+        }
+    }
+
+    @Test
+    void a_broker_that_is_created_again_shows_no_old_applications() throws Exception {
+        try (KafkaCluster laptop = KafkaCluster.start(ClusterSpec.of(KafkaArtifacts.V4_3));
+                ProxyProcess proxy = start(laptop.bootstrap(), admin)) {
+            try (RawClient client = RawClient.connect(proxy.bootstrap())) {
+                joinAndPush(laptop, client, "first-life");
+                awaitOnly("first-life", "second-life");
+            }
+
+            laptop.replace();
+            awaitOnly("", "first-life");
+            // The relay closes the first connections that reach a new cluster, and a raw client does not retry.
+            try (Admin client = Admin.create(Map.of("bootstrap.servers", proxy.bootstrap()))) {
+                client.describeCluster().clusterId().get();
+            }
+            try (RawClient client = RawClient.connect(proxy.bootstrap())) {
+                joinAndPush(laptop, client, "second-life").leave();
+            }
+            awaitOnly("second-life", "first-life");
+
+            proxy.stop();
+            laptop.replace();
+            proxy.restart();
+            awaitOnly("", "-life");
+        }
+    }
+
+    @Test
+    void a_client_that_reaches_a_new_cluster_gets_a_new_store() throws Exception {
+        try (KafkaCluster laptop = KafkaCluster.start(ClusterSpec.of(KafkaArtifacts.V4_3));
+                ProxyProcess proxy = start(laptop.bootstrap(), admin);
+                Admin client = Admin.create(Map.of("bootstrap.servers", proxy.bootstrap()))) {
+            awaitStore(admin);
+            publish("published-before");
+            String before = client.describeCluster().clusterId().get();
+
+            laptop.replace();
+
+            await().ignoreExceptions()
+                    .until(() -> !client.describeCluster().clusterId().get().equals(before));
+            awaitOnly("", "published-before");
+            try (RawClient member = RawClient.connect(proxy.bootstrap())) {
+                joinAndPush(laptop, member, "pushed-after");
+                awaitDescription("pushed-after", "pushed-after-in");
+            }
+        }
+    }
+
+    @Test
+    void a_gateway_relays_while_its_directory_is_unusable_and_then_opens_it() throws Exception {
+        Path obstacle = Files.createFile(home.resolve("data"));
+        try (ProxyProcess proxy = start(admin);
+                RawClient client = RawClient.connect(proxy.bootstrap())) {
+            cluster.createTopics(1, "default-unusable-in");
+            RawMember.of(client, "default-unusable", "m").join("default-unusable-in");
+            await().untilAsserted(() -> {
+                assertThat(get(admin, "/readyz")).contains("degraded", obstacle.toString(), "--topology-plugin");
+                assertThat(get(admin, "/metrics")).contains("topoxy_store_available{cluster=\"main\"} 0");
+            });
+
+            Files.delete(obstacle);
+            joinAndPush(client, "default-usable");
+            awaitDescription("default-usable", "default-usable-in");
+        }
+    }
+
+    /** Opening a named pipe blocks, as any call does on a disk that hangs. */
+    @Test
+    void a_disk_that_hangs_degrades_the_gateway_and_leaves_no_request_unanswered() throws Exception {
+        try (ProxyProcess proxy = start(admin);
+                RawClient client = RawClient.connect(proxy.bootstrap())) {
+            joinAndPush(client, "default-hangs");
+            Path pipe = home.resolve("pipe");
+            assumeTrue(new ProcessBuilder("mkfifo", pipe.toString()).start().waitFor() == 0, "needs a named pipe");
+            try (var files = Files.newDirectoryStream(home.resolve("data/main"), "default-hangs-*.json")) {
+                Files.move(pipe, files.iterator().next(), StandardCopyOption.ATOMIC_MOVE);
+            }
+
+            assertThat(get(admin, "/api/v1/clusters/main/groups/default-hangs/history"))
+                    .containsAnyOf("does not respond", "not responding");
+
+            assertThat(get(admin, "/readyz")).contains("degraded", "the disk does not respond");
+            assertThat(get(admin, "/metrics")).contains("topoxy_store_available{cluster=\"main\"} 0");
+            for (String view : List.of("lineage", "topics/default-hangs-in")) {
+                assertThat(get(admin, "/api/v1/clusters/main/" + view))
+                        .containsAnyOf("default-hangs-in", "does not respond");
+            }
+            cluster.createTopics(1, "default-bystander-in");
+            RawMember.of(client, "default-bystander", "m").join("default-bystander-in");
+        }
+    }
+
+    @Test
+    void a_second_gateway_starts_and_takes_over_the_directory_when_the_first_stops() throws Exception {
+        int firstAdmin = FreePorts.one();
+        try (ProxyProcess first = start(firstAdmin)) {
+            awaitStore(firstAdmin);
+            try (ProxyProcess second = start(admin)) {
+                await().untilAsserted(() ->
+                        assertThat(get(admin, "/readyz")).contains("degraded", "is used by another process"));
+
+                first.stop();
+                awaitStore(admin);
+                assertThat(home.resolve("data/main@2")).doesNotExist();
+            }
         }
     }
 

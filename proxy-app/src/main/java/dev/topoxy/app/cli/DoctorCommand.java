@@ -4,7 +4,6 @@ import dev.topoxy.app.config.ConfigLoader;
 import dev.topoxy.app.config.InvalidConfigException;
 import dev.topoxy.app.config.ProxyConfig;
 import dev.topoxy.app.config.cluster.ClusterConfig;
-import dev.topoxy.app.config.cluster.DefaultDirectory;
 import java.util.List;
 import java.util.Map;
 import org.apache.commons.cli.CommandLine;
@@ -51,7 +50,7 @@ final class DoctorCommand extends Command {
         config.warnings().forEach(warning -> screen.append("warning: " + warning + "\n"));
         long failures = 0;
         for (ClusterConfig cluster : config.clusters()) {
-            DefaultDirectory.problem(cluster).ifPresent(problem -> screen.append("warning: " + problem + "\n"));
+            cluster.defaultStoreProblem().ifPresent(problem -> screen.append("warning: " + problem + "\n"));
             Doctor doctor = new Doctor(cluster, config.mode(), TeamOption.kafkaStore(cluster, options));
             List<DoctorFinding> findings = examine(doctor, environment);
             screen.append("cluster '" + cluster.name() + "' at " + cluster.access() + "\n");

@@ -122,8 +122,18 @@ final class ClusterFeatures implements MetricSource, AutoCloseable {
     /** Returns whether these settings are for the same cluster: they have its name and one of its bootstrap servers. */
     boolean isFor(ClusterConfig other) {
         return other.name().equals(name)
+                && !isClusterReplaced()
                 && !Collections.disjoint(
                         other.upstream().bootstrapServers(), config.upstream().bootstrapServers());
+    }
+
+    /** Returns whether all that these features know is about an earlier cluster, so that new ones must take over. */
+    boolean isClusterReplaced() {
+        return coordination.isClusterReplaced(config);
+    }
+
+    void askForClusterId(boolean hasClients) {
+        coordination.askForClusterId(config, hasClients);
     }
 
     /** Returns a configuration in which Topoxy's own clients use the cluster that the relay has chosen. */

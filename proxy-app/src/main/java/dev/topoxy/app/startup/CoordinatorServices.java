@@ -2,21 +2,26 @@ package dev.topoxy.app.startup;
 
 import dev.topoxy.app.config.Heap;
 import dev.topoxy.app.config.cluster.ClusterConfig;
-import dev.topoxy.app.config.cluster.DefaultDirectory;
 import dev.topoxy.app.metrics.DeploymentMetrics;
 import dev.topoxy.app.metrics.MetricSource;
 import dev.topoxy.app.metrics.RepairMetrics;
 import dev.topoxy.app.metrics.TopologyMetrics;
+import dev.topoxy.filters.client.ClusterIdQuery;
 import dev.topoxy.filters.coordinator.CoordinatorAssembly;
 import dev.topoxy.filters.coordinator.CoordinatorSettings;
 import dev.topoxy.filters.coordinator.version.TopologySummaryCache;
 import dev.topoxy.filters.deploy.Deployment;
 import dev.topoxy.filters.description.plugin.PluginReloader;
+import dev.topoxy.filters.description.store.FileTopologyStore;
 import dev.topoxy.filters.description.store.kafka.KafkaTopologyStore;
+import dev.topoxy.filters.support.Backoff;
 import dev.topoxy.filters.support.ModelClock;
+import dev.topoxy.filters.support.TaskQueue;
+import dev.topoxy.filters.support.TaskRunner;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
@@ -26,10 +31,16 @@ import java.util.function.Supplier;
  */
 final class CoordinatorServices implements AutoCloseable {
 
+    private static final Backoff ID_QUERY_BACKOFF = Backoff.of(1_000, 15_000, 0.2);
+
     private final String cluster;
     private final TopologyMetrics topologyMetrics;
     private final PluginReloader store;
     private final CoordinatorAssembly coordinator;
+    private final TaskQueue idQueries = TaskRunner.SYSTEM.newQueue("cluster-id");
+
+    private int idQueryCount;
+    private long nextIdQueryNanos = System.nanoTime();
 
     CoordinatorServices(String cluster, Heap heap, TopologySummaryCache summaries) {
         this.cluster = cluster;
@@ -54,7 +65,6 @@ final class CoordinatorServices implements AutoCloseable {
     Optional<CoordinatorSettings> prepare(ClusterConfig config) {
         coordinator.repairs().setEnabled(config.repairs());
         store.settle(config.serviceSetup());
-        DefaultDirectory.claim(config);
         kafkaStore(config).ifPresent(kafka -> kafka.askForClusterId(config.upstream()));
         return config.topologyDescription()
                 .map(settings -> new CoordinatorSettings(
@@ -66,6 +76,32 @@ final class CoordinatorServices implements AutoCloseable {
                 .flatMap(any -> store.service().history())
                 .filter(KafkaTopologyStore.class::isInstance)
                 .map(KafkaTopologyStore.class::cast);
+    }
+
+    private Optional<FileTopologyStore> defaultFileStore(ClusterConfig config) {
+        return coordinator
+                .builtInStore()
+                .filter(each -> config.hasDefaultStore() && each instanceof FileTopologyStore)
+                .map(FileTopologyStore.class::cast);
+    }
+
+    /** Asks the brokers for the id of the default store's cluster, if that is due and no traffic shows it. Does not block. */
+    void askForClusterId(ClusterConfig config, boolean hasClients) {
+        Optional<FileTopologyStore> files = defaultFileStore(config)
+                .filter(each -> each.lacksClusterId() || !hasClients)
+                .filter(any -> ClusterIdQuery.isPossible(config.access(), config.upstream()));
+        if (files.isPresent() && idQueries.isIdle() && System.nanoTime() - nextIdQueryNanos >= 0) {
+            nextIdQueryNanos =
+                    System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(ID_QUERY_BACKOFF.delayMs(idQueryCount++));
+            idQueries.execute(() -> ClusterIdQuery.start(config.access(), files.get()::learnClusterId));
+        }
+    }
+
+    /** Returns whether the brokers have reported another cluster id than that of the default store. */
+    boolean isClusterReplaced(ClusterConfig config) {
+        return defaultFileStore(config)
+                .filter(FileTopologyStore::isClusterReplaced)
+                .isPresent();
     }
 
     List<MetricSource> metrics(Supplier<List<Deployment>> shown) {
@@ -81,6 +117,7 @@ final class CoordinatorServices implements AutoCloseable {
 
     @Override
     public void close() {
+        idQueries.close();
         store.close();
     }
 }

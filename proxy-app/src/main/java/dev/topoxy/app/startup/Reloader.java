@@ -108,16 +108,26 @@ final class Reloader implements MetricSource {
      * the cause may be gone: a file that the configuration names may have appeared, or a port may have become free.
      */
     void check(ConfigFile file) {
-        boolean retryDue = System.nanoTime() - lastAttemptNanos >= RETRY.toNanos();
         if (file.hasChanged()) {
             confirmed = false;
             read(file, List.of());
-        } else if (retryDue && incomplete) {
-            restore();
-            lastAttemptNanos = System.nanoTime();
-        } else if (retryDue && !errors.isEmpty() && file.isUnchanged()) {
+        } else if (incomplete) {
+            reapply();
+        } else if (isRetryDue() && !errors.isEmpty() && file.isUnchanged()) {
             read(file, errors);
         }
+    }
+
+    /** Applies the current configuration again, unless that has just failed. */
+    void reapply() {
+        if (!incomplete || isRetryDue()) {
+            restore();
+            lastAttemptNanos = System.nanoTime();
+        }
+    }
+
+    private boolean isRetryDue() {
+        return System.nanoTime() - lastAttemptNanos >= RETRY.toNanos();
     }
 
     /**

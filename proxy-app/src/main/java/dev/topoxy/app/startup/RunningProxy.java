@@ -142,6 +142,7 @@ public final class RunningProxy implements AutoCloseable {
         logReady();
 
         // Clients are served from here on. Their traffic is recorded until the monitor has started.
+        askForClusterIds();
         addMetrics();
         settle(started);
         listening.complete(null);
@@ -222,11 +223,25 @@ public final class RunningProxy implements AutoCloseable {
             growth.check();
             features.forEach(ClusterFeatures::warnIfUnused);
             update(file, request);
+            followClusterIds();
         }
         health.draining();
         if (server.isPresent()) {
             server.get().drain(reloader.current().drain());
         }
+    }
+
+    /** Keeps each default store with its cluster id. A new id gets new features, and so clients must reconnect. */
+    private void followClusterIds() {
+        if (features.stream().anyMatch(ClusterFeatures::isClusterReplaced)) {
+            reloader.reapply();
+        }
+        askForClusterIds();
+    }
+
+    private void askForClusterIds() {
+        boolean hasClients = server.filter(relay -> relay.sessionCount() > 0).isPresent();
+        features.forEach(each -> each.askForClusterId(hasClients));
     }
 
     /** Applies changes of the configuration file, and rereads the admin port's token files. */

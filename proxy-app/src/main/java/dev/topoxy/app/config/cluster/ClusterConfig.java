@@ -9,6 +9,7 @@ import dev.topoxy.filters.description.TopologyDescriptionSettings;
 import dev.topoxy.filters.description.lineage.OpenLineageSettings;
 import dev.topoxy.filters.description.plugin.ServiceSetup;
 import dev.topoxy.filters.description.store.BuiltInStores;
+import dev.topoxy.filters.description.store.FileTopologyStore;
 import dev.topoxy.monitor.model.expectation.DeclaredLimitsByPattern;
 import dev.topoxy.monitor.observe.telemetry.TelemetrySettings;
 import java.util.Map;
@@ -70,6 +71,19 @@ public record ClusterConfig(
                 && topologyDescription
                         .filter(settings -> settings.plugin().equals(BuiltInStores.MEMORY))
                         .isPresent();
+    }
+
+    /**
+     * Returns why this user cannot write the directory of the default store, with the fix. That is no error of the
+     * configuration, because anyone may run {@code topoxy doctor}, also in a read-only container.
+     */
+    public Optional<String> defaultStoreProblem() {
+        return topologyDescription
+                .filter(settings -> hasDefaultStore && settings.plugin().equals(BuiltInStores.FILE))
+                .map(TopologyDescriptionSettings::pluginConfig)
+                .flatMap(store -> BuiltInStores.keys(BuiltInStores.FILE, access)
+                        .map(keys -> keys.unusable(store).get(FileTopologyStore.DIRECTORY)))
+                .map(problem -> "cluster '" + name + "': the directory " + problem);
     }
 
     /** Returns whether a user's plugin keeps the topology descriptions. */

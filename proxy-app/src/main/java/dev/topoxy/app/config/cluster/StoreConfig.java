@@ -68,12 +68,14 @@ final class StoreConfig {
         Map<String, String> config = new LinkedHashMap<>(written);
         config.replaceAll((key, value) -> withoutUnit(topology, setting, key, value));
         if (plugin.equals(BuiltInStores.FILE)) {
-            Path usual = topology.resolve(Path.of("data", cluster));
-            Path fallback = store.isDefault() ? DefaultDirectory.choose(usual, access.bootstrapServers()) : usual;
+            Path fallback = topology.resolve(Path.of("data", cluster));
             String directory = written.getOrDefault(FileTopologyStore.DIRECTORY, fallback.toString());
             config.put(FileTopologyStore.DIRECTORY, resolve(topology, directory.strip()));
+            if (store.isDefault() && !written.containsKey(FileTopologyStore.DIRECTORY)) {
+                config.put(FileTopologyStore.DEFAULT_FOR, access.bootstrapServers());
+            }
         }
-        // DefaultDirectory.problem checks a directory that the user has not asked for.
+        // ClusterConfig.defaultStoreProblem checks a directory that the user has not asked for.
         boolean checksFiles = topology.checksFiles() && !(store.isDefault() && plugin.equals(BuiltInStores.FILE));
         try {
             return PluginClasses.during(access.plugins(), config, () -> {

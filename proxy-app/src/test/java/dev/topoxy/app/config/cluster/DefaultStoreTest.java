@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.topoxy.app.config.ConfigLoader;
 import dev.topoxy.app.config.InvalidConfigException;
-import dev.topoxy.filters.testkit.LogLines;
+import dev.topoxy.filters.description.store.FileTopologyStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
@@ -28,16 +28,6 @@ class DefaultStoreTest {
                 .fromText("test", text)
                 .clusters()
                 .get(0);
-    }
-
-    /** Does what the start of a gateway does with its directory, and returns the directory's name. */
-    private String start(String servers, String more) throws Exception {
-        ClusterConfig cluster = load("gateway", "", servers, more);
-        Path directory = Path.of(
-                cluster.topologyDescription().orElseThrow().pluginConfig().get("directory"));
-        Files.createDirectories(directory);
-        DefaultDirectory.claim(cluster);
-        return home.resolve("data").relativize(directory).toString();
     }
 
     @ParameterizedTest
@@ -73,44 +63,27 @@ class DefaultStoreTest {
     }
 
     @Test
-    void another_cluster_gets_another_directory_and_each_finds_its_own_again() throws Exception {
-        assertThat(start("a:9092,b:9092", "")).isEqualTo("main");
-        assertThat(start("other:9092", "")).isEqualTo("main@2");
-        assertThat(start("c:9092, b:9092", "")).isEqualTo("main");
-        assertThat(start("c:9092,d:9092", "")).isEqualTo("main");
-        assertThat(start("other:9092", "")).isEqualTo("main@2");
+    void only_a_store_that_nobody_has_chosen_belongs_to_a_cluster_id() throws Exception {
+        assertThat(storeConfig("")).containsEntry(FileTopologyStore.DEFAULT_FOR, "b:9092");
+        assertThat(storeConfig(FILE)).containsOnlyKeys("directory");
+        assertThat(storeConfig(", topology.description: {plugin.config: {directory: here}}"))
+                .containsOnlyKeys("directory");
+        assertThatThrownBy(() -> storeConfig(", topology.description: {plugin.config: {default.for: b}}"))
+                .hasMessageContaining("is not a setting");
     }
 
-    @Test
-    void a_chosen_file_store_keeps_its_directory_whatever_the_servers() throws Exception {
-        assertThat(start("a:9092", "")).isEqualTo("main");
-        assertThat(start("renamed:9092", FILE)).isEqualTo("main");
-    }
-
-    @Test
-    void the_default_store_does_not_take_the_directory_of_a_chosen_one_for_another_cluster() throws Exception {
-        assertThat(start("a:9092", FILE)).isEqualTo("main");
-        assertThat(start("other:9092", "")).isEqualTo("main@2");
-        assertThat(start("a:9092", "")).isEqualTo("main");
-    }
-
-    @ParameterizedTest
-    @CsvSource({"overlay, 1", "fuse.fuse-overlayfs, 1", "ext4, 0", "unknown, 0"})
-    void a_directory_that_ends_with_its_container_gets_a_warning(String fileSystem, int warnings) {
-        try (LogLines log = new LogLines(DefaultDirectory.class)) {
-            DefaultDirectory.warnIfInContainer(home.resolve("data/main"), fileSystem);
-
-            assertThat(log.warnings())
-                    .hasSize(warnings)
-                    .allSatisfy(line -> assertThat(line).contains("volume at " + home.resolve("data") + ",", "kafka"));
-        }
+    private Map<String, String> storeConfig(String more) throws InvalidConfigException {
+        return load("gateway", "", "b:9092", more)
+                .topologyDescription()
+                .orElseThrow()
+                .pluginConfig();
     }
 
     @Test
     void the_check_names_the_choices_if_the_directory_cannot_be_written() throws Exception {
         Files.createFile(home.resolve("data"));
 
-        assertThat(DefaultDirectory.problem(load("gateway", "", "b:9092", "")).orElseThrow())
+        assertThat(load("gateway", "", "b:9092", "").defaultStoreProblem().orElseThrow())
                 .contains(
                         home.resolve("data").toString(),
                         "plugin.config.directory",

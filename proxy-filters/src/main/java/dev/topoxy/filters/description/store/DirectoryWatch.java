@@ -26,17 +26,17 @@ final class DirectoryWatch implements AutoCloseable {
             new RateLimitedLog(LoggerFactory.getLogger(DirectoryWatch.class), Duration.ofMinutes(1));
     private final ScheduledExecutorService thread =
             Executors.newSingleThreadScheduledExecutor(new DefaultThreadFactory("store-directory", true));
-    private final DocumentDirectory directory;
+    private final DirectoryAccess directory;
     private final HistoryStore store;
 
     private @Nullable FileTime checkedChange;
 
-    private DirectoryWatch(DocumentDirectory directory, HistoryStore store) {
+    private DirectoryWatch(DirectoryAccess directory, HistoryStore store) {
         this.directory = directory;
         this.store = store;
     }
 
-    static DirectoryWatch start(DocumentDirectory directory, HistoryStore store) {
+    static DirectoryWatch start(DirectoryAccess directory, HistoryStore store) {
         var watch = new DirectoryWatch(directory, store);
         var unused =
                 watch.thread.scheduleWithFixedDelay(watch::check, INTERVAL_SECONDS, INTERVAL_SECONDS, TimeUnit.SECONDS);
@@ -45,10 +45,10 @@ final class DirectoryWatch implements AutoCloseable {
 
     private void check() {
         try {
-            directory.restore();
-            FileTime change = directory.lastChange();
+            directory.change(DocumentDirectory::restore);
+            FileTime change = directory.read(DocumentDirectory::lastChange);
             if (!change.equals(checkedChange)) {
-                forgetMissing(directory.files().stream()
+                forgetMissing(directory.read(DocumentDirectory::files).stream()
                         .map(file -> file.getFileName().toString())
                         .collect(Collectors.toSet()));
                 checkedChange = change;

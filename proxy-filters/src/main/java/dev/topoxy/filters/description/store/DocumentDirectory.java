@@ -103,6 +103,10 @@ final class DocumentDirectory implements AutoCloseable {
         Files.delete(Files.createTempFile(existing, ".topoxy-check", null));
     }
 
+    Path path() {
+        return directory;
+    }
+
     /** Creates and locks the directory again if it was removed. */
     synchronized void restore() throws IOException {
         if (!closed && !lock.isHeld()) {
@@ -121,7 +125,7 @@ final class DocumentDirectory implements AutoCloseable {
     }
 
     private static void removeUnfinished(Path directory) throws IOException {
-        for (Path file : list(directory)) {
+        for (Path file : list(directory, "*")) {
             String name = file.getFileName().toString();
             if (name.endsWith(UNFINISHED)
                     && GroupFileName.isValid(name.substring(0, name.length() - UNFINISHED.length()))) {
@@ -132,14 +136,14 @@ final class DocumentDirectory implements AutoCloseable {
 
     /** Returns the files of all groups. */
     List<Path> files() throws IOException {
-        return list(directory).stream()
+        return list(directory, "*").stream()
                 .filter(file -> GroupFileName.isValid(file.getFileName().toString()))
                 .toList();
     }
 
-    private static List<Path> list(Path directory) throws IOException {
+    static List<Path> list(Path directory, String glob) throws IOException {
         List<Path> files = new ArrayList<>();
-        try (DirectoryStream<Path> stream = Files.newDirectoryStream(directory)) {
+        try (DirectoryStream<Path> stream = Files.newDirectoryStream(directory, glob)) {
             stream.forEach(files::add);
         }
         return files;

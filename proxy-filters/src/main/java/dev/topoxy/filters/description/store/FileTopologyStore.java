@@ -1,7 +1,9 @@
 package dev.topoxy.filters.description.store;
 
 import dev.topoxy.core.limit.HeapShare;
-import dev.topoxy.core.log.LogText;
+import dev.topoxy.filters.support.Backoff;
+import dev.topoxy.filters.support.TaskQueue;
+import dev.topoxy.filters.support.TaskRunner;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.AccessDeniedException;
@@ -10,6 +12,7 @@ import java.nio.file.FileSystemException;
 import java.nio.file.InvalidPathException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Map;
@@ -18,6 +21,7 @@ import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.config.ConfigDef;
@@ -30,11 +34,23 @@ import org.slf4j.LoggerFactory;
 /**
  * The {@code file} description store: keeps the topology descriptions of each group as one readable JSON file in a
  * directory. This store suits a single proxy whose descriptions must survive restarts.
+ *
+ * <p>If the user has chosen this store, {@link #configure} opens the directory or fails. As a gateway's default, the store
+ * belongs to one cluster id and must not keep traffic down. It then opens that cluster's directory in the background once
+ * it knows the id, and retries until that works.
  */
 public final class FileTopologyStore extends HistoryStore {
 
     /** Directory of the files. Created if it does not exist. */
     public static final String DIRECTORY = "directory";
+
+    /**
+     * Makes this the default store, whose {@link #DIRECTORY} is only the first of the {@link ClusterDirectories}. The value
+     * is the cluster's bootstrap servers. Users cannot set this.
+     */
+    public static final String DEFAULT_FOR = "default.for";
+
+    private static final Backoff BACKOFF = Backoff.of(1_000, 15_000, 0.2);
 
     private static final Logger log = LoggerFactory.getLogger(FileTopologyStore.class);
 
@@ -53,15 +69,19 @@ public final class FileTopologyStore extends HistoryStore {
                     Importance.HIGH,
                     "Directory for the files. It is created if it does not exist.");
 
-    /** The size of the last document that could not be written. A nearly full disk would take a smaller one. */
-    private volatile long failedBytes;
+    private final TaskQueue background = TaskRunner.SYSTEM.newQueue("store-open");
+    private final CompletableFuture<Void> loaded = new CompletableFuture<>();
+    private final AtomicReference<@Nullable String> clusterId = new AtomicReference<>();
+    private final GroupRecords timelines = new GroupRecordFiles(this, "timelines");
+    private final GroupRecords checkpoints = new GroupRecordFiles(this, "checkpoints");
 
-    private final WriteOutage writeOutage = new WriteOutage(() -> directory().testWrite(failedBytes));
-
-    private volatile @Nullable DocumentDirectory directory;
-    private volatile @Nullable GroupRecords timelines;
-    private volatile @Nullable GroupRecords checkpoints;
+    private volatile Map<String, ?> configs = Map.of();
+    private volatile Optional<ClusterDirectories> defaults = Optional.empty();
+    private volatile String whyNotLoaded =
+            "it belongs to a cluster id, which the brokers have reported neither to Topoxy nor to a client yet";
+    private volatile boolean isClusterReplaced;
     private volatile boolean hasOmitted;
+    private volatile @Nullable DirectoryAccess access;
     private volatile @Nullable DirectoryWatch watch;
 
     public FileTopologyStore(HeapShare share) {
@@ -85,30 +105,93 @@ public final class FileTopologyStore extends HistoryStore {
     }
 
     /**
-     * Opens the directory and builds the in-memory index of the groups that have a file there.
+     * Opens the directory, unless this is the default store.
      *
      * @throws ConfigException if the directory cannot be used
      */
     @Override
     public void configure(Map<String, ?> configs) {
         String path = new AbstractConfig(DEFINITION, configs, false).getString(DIRECTORY);
+        this.configs = configs;
+        super.configure(configs);
         try {
-            DocumentDirectory opened = DocumentDirectory.open(Path.of(path));
-            directory = opened;
-            timelines = new GroupRecordFiles(opened, Path.of(path, "timelines"));
-            checkpoints = new GroupRecordFiles(opened, Path.of(path, "checkpoints"));
-            super.configure(configs);
-            registerAll(opened);
-            watch = DirectoryWatch.start(opened, this);
-            log.info("Loaded the topology descriptions of {} groups from {}", groups().size(), path);
-            if (hasOmitted) {
-                log.warn(
-                        "{} has more groups than fit into memory. The others are not listed, and their descriptions do"
-                                + " not expire. Raise -Xmx.",
-                        path);
+            if (configs.get(DEFAULT_FOR) instanceof String servers) {
+                defaults = Optional.of(new ClusterDirectories(Path.of(path).toAbsolutePath(), servers));
+                log.info("The description store opens when the brokers report their cluster id to Topoxy or a client");
+            } else {
+                load(DocumentDirectory.open(Path.of(path)));
             }
         } catch (IOException | InvalidPathException e) {
             throw new ConfigException(DIRECTORY, path, reason(e) + OTHER_STORES);
+        }
+    }
+
+    @Override
+    public void learnClusterId(String reported) {
+        String before = clusterId.getAndSet(reported);
+        if (reported.equals(before)) {
+            return;
+        }
+        if (defaults.isEmpty()) {
+            // A later gateway may find this directory among those of its default store.
+            background.execute(() -> {
+                var unused = done(() -> access().write(0, open -> ClusterDirectories.assign(open.path(), reported)));
+            });
+        } else if (before == null) {
+            whyNotLoaded =
+                    "it is still opening its directory in " + defaults.get().parent();
+            background.execute(() -> openDefault(defaults.orElseThrow(), reported, 0));
+        } else {
+            isClusterReplaced = true;
+        }
+    }
+
+    /** Returns whether this is the default store, and no broker has reported a cluster id to it. */
+    public boolean lacksClusterId() {
+        return defaults.isPresent() && clusterId.get() == null;
+    }
+
+    /** Returns whether this is the default store, and its cluster has been replaced. It is then unavailable for good. */
+    public boolean isClusterReplaced() {
+        return isClusterReplaced;
+    }
+
+    private void openDefault(ClusterDirectories directories, String id, int attempt) {
+        try {
+            DocumentDirectory opened = directories.open(id);
+            // Starts the sweeps anew, because running groups could not renew their leases so far.
+            super.configure(configs);
+            load(opened);
+        } catch (IOException | RuntimeException e) {
+            whyNotLoaded = "its directory in " + directories.parent() + " " + reason(e) + OTHER_STORES;
+            if (attempt == 0) {
+                log.warn("Relaying traffic without topology descriptions, and retrying. {}", outage().orElse(""));
+            }
+            background.schedule(
+                    Duration.ofMillis(BACKOFF.delayMs(attempt)), () -> openDefault(directories, id, attempt + 1));
+        }
+        if (background.isClosed()) {
+            close();
+        }
+    }
+
+    /** Builds the in-memory index of the groups that have a file. Closes the directory if that fails. */
+    private void load(DocumentDirectory opened) throws IOException {
+        try {
+            registerAll(opened);
+        } catch (IOException | RuntimeException e) {
+            opened.close();
+            throw e;
+        }
+        access = new DirectoryAccess(opened);
+        watch = DirectoryWatch.start(access, this);
+        loaded.complete(null);
+        log.info("Loaded the topology descriptions of {} groups from {}", groups().size(), opened.path());
+        if (hasOmitted) {
+            log.warn(
+                    "{} has more groups than fit into memory. The others are not listed, and their descriptions do"
+                            + " not expire. Raise -Xmx.",
+                    opened.path());
         }
     }
 
@@ -144,44 +227,54 @@ public final class FileTopologyStore extends HistoryStore {
     }
 
     @Override
-    protected CompletableFuture<Void> put(GroupDocument document) {
-        return done(() -> {
-            try {
-                directory().write(document);
-            } catch (IOException e) {
-                failedBytes = document.jsonBytes();
-                writeOutage.onFailedWrite(
-                        "The file store is unavailable, because writes fail with " + LogText.quotedCause(e)
-                                + ". Check the free space and the permissions of the directory in plugin.config.");
-                throw e;
-            }
-        });
+    protected CompletableFuture<Void> ready() {
+        return loaded;
+    }
+
+    @Override
+    protected boolean isDurable() {
+        return true;
     }
 
     @Override
     public Optional<String> outage() {
-        return writeOutage.reason();
+        Optional<String> problem =
+                isLoaded() ? Optional.ofNullable(access).flatMap(DirectoryAccess::problem) : Optional.of(whyNotLoaded);
+        return (isClusterReplaced ? Optional.of("the cluster has a new id") : problem)
+                .map(reason -> "The file store is unavailable, because " + reason + ".");
+    }
+
+    @Override
+    protected CompletableFuture<Void> put(GroupDocument document) {
+        return done(() -> access().write(document.jsonBytes(), directory -> {
+            directory.write(document);
+            // The index must follow the file, even if the caller has given up by now.
+            register(document.summary());
+        }));
     }
 
     @Override
     protected CompletableFuture<Void> delete(String groupId) {
-        return done(() -> directory().remove(groupId));
+        return done(() -> access().change(directory -> directory.remove(groupId)));
     }
 
     @Override
     protected CompletableFuture<Void> touch(String groupId, Instant seen) {
-        return done(() -> directory().touch(groupId, seen));
+        return done(() -> access().change(directory -> directory.touch(groupId, seen)));
     }
 
     @Override
     protected boolean mayContain(String groupId) {
-        return hasOmitted || directory().hasUnreadable();
+        return hasOmitted
+                || Optional.ofNullable(access)
+                        .filter(DirectoryAccess::hasUnreadable)
+                        .isPresent();
     }
 
     @Override
     protected CompletableFuture<Optional<GroupDocument>> fetch(String groupId, int versions) {
         try {
-            return CompletableFuture.completedFuture(directory().read(groupId, versions));
+            return CompletableFuture.completedFuture(access().read(directory -> directory.read(groupId, versions)));
         } catch (IOException | DescriptionStoreException e) {
             return CompletableFuture.failedFuture(explain("read", e));
         }
@@ -214,24 +307,29 @@ public final class FileTopologyStore extends HistoryStore {
 
     @Override
     public Optional<GroupRecords> timelines() {
-        return Optional.ofNullable(timelines);
+        return Optional.of(timelines);
     }
 
     @Override
     public Optional<GroupRecords> checkpoints() {
-        return Optional.ofNullable(checkpoints);
+        return Optional.of(checkpoints);
     }
 
-    private DocumentDirectory directory() {
-        return Objects.requireNonNull(directory, "not configured");
+    /** Returns the access to the directory. Throws if it is not open, or belongs to a cluster that has been replaced. */
+    DirectoryAccess access() {
+        DirectoryAccess opened = access;
+        if (opened == null || isClusterReplaced) {
+            throw DescriptionStoreException.unavailable();
+        }
+        return opened;
     }
 
     @Override
     public void close() {
         super.close();
-        writeOutage.close();
+        background.close();
         Optional.ofNullable(watch).ifPresent(DirectoryWatch::close);
-        DocumentDirectory opened = directory;
+        DirectoryAccess opened = access;
         if (opened != null) {
             try {
                 opened.close();

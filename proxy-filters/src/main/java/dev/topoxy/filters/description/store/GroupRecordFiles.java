@@ -4,13 +4,13 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
@@ -23,17 +23,17 @@ final class GroupRecordFiles implements GroupRecords {
 
     private static final int MAX_FILE_BYTES = 1 << 20;
 
-    private final DocumentDirectory parent;
-    private final Path directory;
+    private final FileTopologyStore store;
+    private final String name;
 
-    GroupRecordFiles(DocumentDirectory parent, Path directory) {
-        this.parent = parent;
-        this.directory = directory;
+    GroupRecordFiles(FileTopologyStore store, String name) {
+        this.store = store;
+        this.name = name;
     }
 
     @Override
     public boolean isLoaded() {
-        return true;
+        return store.isLoaded() && !store.isClusterReplaced();
     }
 
     /** Returns false, because the directory is locked against other proxies. */
@@ -49,18 +49,13 @@ final class GroupRecordFiles implements GroupRecords {
 
     @Override
     public Optional<byte[]> read(String groupId) throws IOException {
-        return read(file(groupId, ".bin"));
+        return store.access().read(parent -> read(file(parent, groupId, ".bin")));
     }
 
     @Override
     public void readAll(Consumer<byte[]> reader) throws IOException {
-        if (!Files.isDirectory(directory)) {
-            return;
-        }
-        try (DirectoryStream<Path> files = Files.newDirectoryStream(directory, "*.bin")) {
-            for (Path file : files) {
-                read(file).ifPresent(reader);
-            }
+        for (Path file : files("*.bin")) {
+            store.access().read(parent -> read(file)).ifPresent(reader);
         }
     }
 
@@ -74,33 +69,39 @@ final class GroupRecordFiles implements GroupRecords {
 
     @Override
     public synchronized long write(String groupId, byte[] value) throws IOException {
-        parent.restore();
-        Files.createDirectories(directory);
-        Path unfinished = file(groupId, ".tmp");
-        Files.deleteIfExists(unfinished);
-        try (FileChannel channel = DocumentDirectory.openForWriting(unfinished, StandardOpenOption.CREATE_NEW)) {
-            Channels.newOutputStream(channel).write(value);
-            channel.force(true);
-        }
-        Files.move(unfinished, file(groupId, ".bin"), StandardCopyOption.ATOMIC_MOVE);
+        store.access().write(value.length, parent -> {
+            parent.restore();
+            Files.createDirectories(parent.path().resolve(name));
+            Path unfinished = file(parent, groupId, ".tmp");
+            Files.deleteIfExists(unfinished);
+            try (FileChannel channel = DocumentDirectory.openForWriting(unfinished, StandardOpenOption.CREATE_NEW)) {
+                Channels.newOutputStream(channel).write(value);
+                channel.force(true);
+            }
+            Files.move(unfinished, file(parent, groupId, ".bin"), StandardCopyOption.ATOMIC_MOVE);
+        });
         return revision(groupId);
     }
 
     @Override
     public synchronized void removeBefore(Instant time) throws IOException {
-        if (!Files.isDirectory(directory)) {
-            return;
-        }
-        try (DirectoryStream<Path> files = Files.newDirectoryStream(directory, "*.{bin,tmp}")) {
-            for (Path file : files) {
+        for (Path file : files("*.{bin,tmp}")) {
+            store.access().change(parent -> {
                 if (Files.getLastModifiedTime(file).toInstant().isBefore(time)) {
                     Files.delete(file);
                 }
-            }
+            });
         }
     }
 
-    private Path file(String groupId, String suffix) {
-        return directory.resolve(GroupFileName.of(groupId).replaceFirst("\\.json$", suffix));
+    private List<Path> files(String glob) throws IOException {
+        return store.access().read(parent -> {
+            Path directory = parent.path().resolve(name);
+            return Files.isDirectory(directory) ? DocumentDirectory.list(directory, glob) : List.of();
+        });
+    }
+
+    private Path file(DocumentDirectory parent, String groupId, String suffix) {
+        return parent.path().resolve(name).resolve(GroupFileName.of(groupId).replaceFirst("\\.json$", suffix));
     }
 }

@@ -21,6 +21,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -72,10 +73,10 @@ public abstract class HistoryStore implements TopologyHistory, Configurable, Aut
      */
     private static final Duration REVIEWED_EXPIRY = Duration.ofDays(90);
 
-    /** The longest time between two checks of an active group's lease in a shared store. */
+    /** The longest time between two checks of an active group's lease in a durable store. */
     private static final long LEASE_CHECK_MS = 60_000;
 
-    private static final int DOCUMENT_TIMEOUT_SECONDS = 10;
+    static final int DOCUMENT_TIMEOUT_SECONDS = 10;
 
     /**
      * The minimum number of bytes that a waiting operation counts for in the backlog. This covers the operation's
@@ -103,6 +104,10 @@ public abstract class HistoryStore implements TopologyHistory, Configurable, Aut
     private final Executor sweeps = onDemand("topology-store");
     private final RejectionWriter rejections;
     private final RateLimitedLog warnings = new RateLimitedLog(log, Duration.ofMinutes(1));
+    private final Instant createdAt;
+
+    /** The last time before {@link #createdAt} at which any group was seen, and so a proxy is known to have run. */
+    private final AtomicReference<Instant> lastRun = new AtomicReference<>(Instant.EPOCH);
 
     private volatile StoreSettings settings = StoreSettings.of(Map.of());
     private volatile HistoryLimits limits = new HistoryLimits(DEFAULT_HISTORY);
@@ -119,6 +124,7 @@ public abstract class HistoryStore implements TopologyHistory, Configurable, Aut
     protected HistoryStore(HeapShare share, InstantSource clock) {
         this.share = share;
         this.clock = clock;
+        this.createdAt = clock.instant();
         this.index = new SummaryIndex(share);
         this.backlog = new OperationBacklog(share.capacity() / 2);
         this.rejections = new RejectionWriter(this, clock, onDemand("rejected-versions"));
@@ -138,7 +144,11 @@ public abstract class HistoryStore implements TopologyHistory, Configurable, Aut
     public void configure(Map<String, ?> configs) {
         limits = new HistoryLimits(new AbstractConfig(DEFINITION, configs, false).getInt(HISTORY));
         settings = StoreSettings.of(configs);
-        sweepLater(configurations.incrementAndGet());
+        int configuration = configurations.incrementAndGet();
+        sweepLater(configuration);
+        // This proxy may not live until a regular sweep. But a group may only be silent because no proxy has run, so an
+        // early sweep only removes what had expired when the last one did.
+        later(configuration, LEASE_CHECK_MS, () -> sweep(lastRun::get));
     }
 
     public final StoreSettings settings() {
@@ -208,8 +218,8 @@ public abstract class HistoryStore implements TopologyHistory, Configurable, Aut
         return false;
     }
 
-    /** Returns whether other proxies use this store too. They delete a group whose lease is not renewed in time. */
-    protected boolean isShared() {
+    /** Returns whether the store outlives this process. Other processes delete a group whose lease is not renewed in time. */
+    protected boolean isDurable() {
         return false;
     }
 
@@ -264,12 +274,18 @@ public abstract class HistoryStore implements TopologyHistory, Configurable, Aut
      * stored that time.
      */
     public final void updateLastSeen(String groupId, Instant seen) {
+        noteEarlierRun(seen);
         index.update(groupId, summary -> summary.seen(seen));
     }
 
     /** Adds a stored document to the index, whichever proxy wrote it. Returns false if the heap budget is full. */
     public final boolean register(GroupSummary summary) {
+        noteEarlierRun(summary.lastSeen());
         return index.put(summary);
+    }
+
+    private void noteEarlierRun(Instant seen) {
+        lastRun.updateAndGet(last -> seen.isAfter(last) && seen.isBefore(createdAt) ? seen : last);
     }
 
     /** Removes a group from the index because the store no longer has its document. */
@@ -281,8 +297,8 @@ public abstract class HistoryStore implements TopologyHistory, Configurable, Aut
     public final void seen(String groupId) {
         long nowMs = clock.millis();
         index.heartbeat(groupId, nowMs);
-        // A sidecar may not live until its first sweep, so the lease in a shared store cannot wait for one.
-        if (isShared() && isLoaded() && needsRenewal(groupId, nowMs)) {
+        // A proxy may not live until its next sweep, so the lease in a durable store cannot wait for one.
+        if (isDurable() && isLoaded() && needsRenewal(groupId, nowMs)) {
             renewSoon(groupId);
         }
     }
@@ -518,11 +534,17 @@ public abstract class HistoryStore implements TopologyHistory, Configurable, Aut
 
     /** Schedules the periodic removal of expired groups, until the store is closed or configured again. */
     private void sweepLater(int configuration) {
-        CompletableFuture.delayedExecutor(settings.sweepIntervalMs(), TimeUnit.MILLISECONDS, sweeps)
+        later(configuration, settings.sweepIntervalMs(), () -> {
+            sweepLater(configuration);
+            sweep();
+        });
+    }
+
+    private void later(int configuration, long delayMs, Runnable task) {
+        CompletableFuture.delayedExecutor(delayMs, TimeUnit.MILLISECONDS, sweeps)
                 .execute(() -> {
                     if (!closed && configuration == configurations.get()) {
-                        sweepLater(configuration);
-                        sweep();
+                        task.run();
                     }
                 });
     }
@@ -532,8 +554,12 @@ public abstract class HistoryStore implements TopologyHistory, Configurable, Aut
      * have been read yet.
      */
     final void sweep() {
+        sweep(clock);
+    }
+
+    private void sweep(InstantSource asOf) {
         if (isLoaded()) {
-            new ExpirySweep(this, index, clock).run();
+            new ExpirySweep(this, index, asOf).run();
         }
     }
 

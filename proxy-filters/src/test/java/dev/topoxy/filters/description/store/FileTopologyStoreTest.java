@@ -12,6 +12,7 @@ import dev.topoxy.filters.testkit.PushedBy;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.FileTime;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
@@ -23,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
@@ -380,6 +382,9 @@ class FileTopologyStoreTest {
             assertThat(names(disk)).noneMatch(name -> name.endsWith(".tmp"));
             await().during(Duration.ofSeconds(2))
                     .until(store::outage, reason -> reason.orElse("").contains("No space left"));
+            store = reopen(store, disk);
+            assertThat(store.outage()).get().asString().contains("No space left");
+            assertStored(store, "g", ID, "a");
 
             Files.delete(ballast);
             await().until(store::outage, Optional::isEmpty);
@@ -391,6 +396,88 @@ class FileTopologyStoreTest {
         } finally {
             run("umount", disk.toString());
         }
+    }
+
+    /** Opening a named pipe blocks, as any call does on a disk that hangs. */
+    @Test
+    @Tag("long")
+    void a_disk_that_hangs_is_reported_and_keeps_no_caller_waiting_until_it_returns() throws Exception {
+        FileTopologyStore store = open(temporary);
+        push(store, "g", ID, "a").join();
+        push(store, "other", ID, "a").join();
+        Path file = file(temporary, "g");
+        Path saved = Files.copy(file, temporary.resolve("saved"));
+        Path pipe = temporary.resolve("pipe");
+        assumeTrue(run("mkfifo", pipe.toString()), "cannot create a named pipe");
+        Files.move(Files.createLink(temporary.resolve("link"), pipe), file, StandardCopyOption.ATOMIC_MOVE);
+
+        assertThat(CompletableFuture.runAsync(() -> store.document("g")))
+                .failsWithin(Duration.ofSeconds(25))
+                .withThrowableOfType(ExecutionException.class)
+                .withMessageContaining("does not respond");
+        assertThat(store.outage()).get().asString().contains("does not respond");
+        assertThat(push(store, "other", OTHER, "b")).isCompletedExceptionally();
+        assertThatThrownBy(() -> store.timelines().orElseThrow().read("g")).hasMessageContaining("does not respond");
+
+        Files.write(pipe, Files.readAllBytes(saved));
+        Files.move(saved, file, StandardCopyOption.ATOMIC_MOVE);
+        await().until(store::outage, Optional::isEmpty);
+        push(store, "other", OTHER, "b").join();
+        assertStored(store, "other", OTHER, "b");
+    }
+
+    @Test
+    void a_failed_write_of_a_timeline_is_an_outage() throws Exception {
+        FileTopologyStore store = open(temporary);
+        Files.createFile(temporary.resolve("timelines"));
+        // Keeps the test write from ending the outage.
+        Files.createFile(Files.createDirectory(temporary.resolve(".write-test")).resolve("obstacle"));
+
+        assertThatThrownBy(() -> store.timelines().orElseThrow().write("g", new byte[1]))
+                .isInstanceOf(IOException.class);
+
+        assertThat(store.outage()).isPresent();
+    }
+
+    /** Stores the description of a group that was last seen some days ago. */
+    private void storeAged(String group, int days) throws IOException {
+        Instant then = Instant.now().minus(Duration.ofDays(days));
+        try (var store = new FileTopologyStore(SHARE, () -> then)) {
+            store.configure(Map.of("directory", temporary.toString()));
+            push(store, group, ID, "a").join();
+            Files.setLastModifiedTime(file(temporary, group), FileTime.from(then));
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void a_short_run_removes_what_had_expired_before_the_proxy_was_down() throws Exception {
+        storeAged("expired", 60);
+        storeAged("returning", 60);
+        storeAged("cut-off", 31);
+        storeAged("last", 30);
+        FileTopologyStore store = open(temporary);
+
+        store.seen("returning");
+
+        await().atMost(Duration.ofMinutes(2)).until(() -> !store.groups().contains("expired"));
+        await().during(Duration.ofSeconds(1))
+                .untilAsserted(() -> assertThat(store.groups()).containsOnly("returning", "cut-off", "last"));
+    }
+
+    @Test
+    void a_heartbeat_is_stored_without_a_sweep() throws Exception {
+        storeAged("g", 30);
+        FileTopologyStore store = open(temporary);
+
+        store.seen("g");
+
+        Instant recently = Instant.now().minus(Duration.ofHours(1));
+        await().atMost(Duration.ofSeconds(30))
+                .until(() -> store.summary("g").orElseThrow().lastSeen().isAfter(recently));
+        FileTopologyStore restarted = reopen(store, temporary);
+        restarted.sweep();
+        assertThat(restarted.groups()).containsExactly("g");
     }
 
     private static boolean run(String... command) throws IOException, InterruptedException {

@@ -6,6 +6,7 @@ import dev.topoxy.core.log.RateLimitedLog;
 import dev.topoxy.core.sasl.Credentials;
 import dev.topoxy.core.server.BrokerTlsOwners;
 import dev.topoxy.core.server.UpstreamSettings;
+import dev.topoxy.filters.client.ClusterIdQuery;
 import dev.topoxy.filters.client.KafkaAccess;
 import dev.topoxy.filters.description.store.GroupDocument;
 import dev.topoxy.filters.description.store.GroupRecords;
@@ -235,9 +236,9 @@ public final class KafkaTopologyStore extends HistoryStore implements TopicDocum
      * to the proxied cluster.
      */
     public void askForClusterId(UpstreamSettings upstream) {
-        boolean canConnect = !upstream.sendsProxyHeader()
-                && (upstream.tls().isEmpty() || cluster.access().hasCredentials());
-        if (canConnect && cluster.id().isEmpty() && !topic().isInProxiedCluster()) {
+        if (ClusterIdQuery.isPossible(cluster.access(), upstream)
+                && cluster.id().isEmpty()
+                && !topic().isInProxiedCluster()) {
             cluster.startClient(cluster::askForId);
         }
     }
@@ -395,7 +396,7 @@ public final class KafkaTopologyStore extends HistoryStore implements TopicDocum
     }
 
     @Override
-    protected boolean isShared() {
+    protected boolean isDurable() {
         return true;
     }
 
