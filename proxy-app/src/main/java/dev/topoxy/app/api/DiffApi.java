@@ -69,6 +69,7 @@ record DiffApi(ClusterLookup clusters, Drawings drawings) {
 
         private StoresAndInputs storesAndInputs(DescriptionVersion version) {
             return version.partialTopology()
+                    .filter(any -> version.origin() == Origin.OBSERVED)
                     .map(topics -> StoresAndInputs.of(applicationId, topics))
                     .orElseGet(() -> StoresAndInputs.of(description(version)));
         }

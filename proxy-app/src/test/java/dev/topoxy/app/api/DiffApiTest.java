@@ -10,6 +10,8 @@ import dev.topoxy.app.drawing.Described;
 import dev.topoxy.filters.deploy.Deployment;
 import dev.topoxy.filters.deploy.WaitReason;
 import dev.topoxy.filters.description.store.DescriptionVersion;
+import dev.topoxy.filters.description.store.ObservedHistory;
+import dev.topoxy.filters.topology.PartialTopology;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -66,6 +68,25 @@ class DiffApiTest extends AbstractApiTest {
                         .asText())
                 .isEqualTo("store-3");
         assertThat(get(groupPath("g") + "/diff.txt?from=1&to=2").body()).contains("store-2 will start empty");
+    }
+
+    @Test
+    void the_stores_of_an_earlier_version_are_taken_from_its_published_description() throws Exception {
+        var inputsOnly = new PartialTopology(
+                List.of(PartialTopology.Subtopology.reading("0", List.of("in"), List.of())),
+                List.of(),
+                false,
+                List.of(),
+                List.of(),
+                true);
+        var published =
+                DescriptionVersion.published(Described.small("in", "p", "first", "out"), "ci", "", Instant.EPOCH);
+        var ran = DescriptionVersion.observed(
+                inputsOnly, Optional.of(published), "", Instant.now().minusSeconds(60));
+        store.replaceObserved("g", ObservedHistory.NONE, ObservedHistory.NONE.withNext(ran));
+        push("g", new Uuid(1, 2), Described.small("in", "p", "second", "out"));
+
+        assertThat(get(groupPath("g") + "/diff.txt?from=2&to=1").body()).contains("first may come back with a gap");
     }
 
     @Test

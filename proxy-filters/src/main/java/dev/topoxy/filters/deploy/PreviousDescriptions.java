@@ -8,6 +8,7 @@ import dev.topoxy.filters.description.TopologyDescriptionFilters;
 import dev.topoxy.filters.description.plugin.PluginKind;
 import dev.topoxy.filters.description.plugin.TopologyDescriptionService;
 import dev.topoxy.filters.description.store.DescriptionVersion;
+import dev.topoxy.filters.description.store.DescriptionVersion.Origin;
 import dev.topoxy.filters.description.store.GroupDocument;
 import dev.topoxy.filters.description.store.GroupSummary;
 import dev.topoxy.filters.group.GroupQueries;
@@ -222,6 +223,7 @@ final class PreviousDescriptions {
                 pushed(document).stream().map(DescriptionVersion::digest).anyMatch(digest::equals),
                 document.map(GroupDocument::allVersions).orElse(List.of()),
                 version -> version.partialTopology()
+                        .filter(any -> version.origin() == Origin.OBSERVED)
                         .map(topics -> StoresAndInputs.of(groupId, topics))
                         .orElseGet(() -> StoresAndInputs.of(version.description())));
     }
