@@ -4,9 +4,11 @@ import dev.topoxy.filters.coordinator.version.GroupCatalog;
 import dev.topoxy.filters.description.store.DescriptionVersion;
 import dev.topoxy.filters.description.store.DescriptionVersion.Origin;
 import dev.topoxy.filters.description.store.GroupDocument;
+import dev.topoxy.filters.group.Protocol;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,6 +32,7 @@ public record VersionList(List<Entry> versions, boolean keepsEarlierVersions, Pa
      * @param time when Topoxy stored the version
      * @param number null for a rejected version
      * @param id the value that selects the version in other requests
+     * @param protocol the group protocol of the version's clients; null if its stored topics are damaged
      */
     public record Entry(
             String group,
@@ -37,7 +40,32 @@ public record VersionList(List<Entry> versions, boolean keepsEarlierVersions, Pa
             Event event,
             @Nullable Integer number,
             String id,
-            Origin origin) {}
+            Origin origin,
+            @Nullable Protocol protocol) {
+
+        private static Entry of(
+                String group,
+                Instant time,
+                Event event,
+                @Nullable Integer number,
+                String id,
+                DescriptionVersion version) {
+            return new Entry(
+                    group,
+                    time,
+                    event,
+                    number,
+                    id,
+                    version.origin(),
+                    protocolOf(version).orElse(null));
+        }
+
+        private static Optional<Protocol> protocolOf(DescriptionVersion version) {
+            return version.origin() == Origin.PUSHED
+                    ? Optional.of(Protocol.STREAMS)
+                    : version.partialTopology().map(topics -> topics.classic() ? Protocol.CLASSIC : Protocol.STREAMS);
+        }
+    }
 
     /** Returns the events of a group from a time on. May block. */
     static List<Entry> entries(GroupCatalog cluster, String group, Instant since) {
@@ -53,14 +81,14 @@ public record VersionList(List<Entry> versions, boolean keepsEarlierVersions, Pa
         for (DescriptionVersion each : document.byNumber()) {
             number++;
             String id = each.id().toString();
-            entries.add(new Entry(group, each.firstStoredAt(), Event.DEPLOYED, number, id, each.origin()));
+            entries.add(Entry.of(group, each.firstStoredAt(), Event.DEPLOYED, number, id, each));
             if (each.hasReturned()) {
-                entries.add(new Entry(group, each.storedAt(), Event.RETURNED, number, id, each.origin()));
+                entries.add(Entry.of(group, each.storedAt(), Event.RETURNED, number, id, each));
             }
         }
         for (var rejection : document.rejected()) {
             DescriptionVersion each = rejection.version();
-            entries.add(new Entry(group, each.storedAt(), Event.REJECTED, null, each.digest(), each.origin()));
+            entries.add(Entry.of(group, each.storedAt(), Event.REJECTED, null, each.digest(), each));
         }
         return entries;
     }

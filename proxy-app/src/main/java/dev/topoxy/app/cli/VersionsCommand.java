@@ -21,7 +21,7 @@ final class VersionsCommand extends Command {
 
     private static final List<String> FORMATS = List.of("text", "json");
     private static final String SINCE = "since";
-    private static final String ROW = "%-20s  %-8s  %-7s  %-9s  %s";
+    private static final String ROW = "%-20s  %-8s  %-7s  %-9s  %-8s  %s";
 
     private static final Comparator<Entry> NEWEST_FIRST = Comparator.comparing(Entry::time)
             .thenComparing(entry -> Objects.requireNonNullElse(entry.number(), Integer.MAX_VALUE))
@@ -101,13 +101,14 @@ final class VersionsCommand extends Command {
         text.add(
                 all.isEmpty()
                         ? "No versions are stored."
-                        : ROW.formatted("TIME", "EVENT", "VERSION", "ORIGIN", "GROUP"));
+                        : ROW.formatted("TIME", "EVENT", "VERSION", "ORIGIN", "PROTOCOL", "GROUP"));
         for (Entry each : all) {
             text.add(ROW.formatted(
                     each.time().truncatedTo(ChronoUnit.SECONDS),
                     JsonRecords.word(each.event()),
                     Objects.toString(each.number(), "-"),
                     JsonRecords.word(each.origin()),
+                    each.protocol() == null ? "-" : JsonRecords.word(each.protocol()),
                     LogText.escapeName(each.group())));
         }
         return text;

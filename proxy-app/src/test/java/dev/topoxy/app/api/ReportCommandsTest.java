@@ -10,6 +10,9 @@ import dev.topoxy.app.drawing.Described;
 import dev.topoxy.app.http.AdminResponse;
 import dev.topoxy.app.http.Route;
 import dev.topoxy.filters.coordinator.version.DescriptionUnavailableException;
+import dev.topoxy.filters.description.store.DescriptionVersion;
+import dev.topoxy.filters.description.store.ObservedHistory;
+import dev.topoxy.filters.topology.PartialTopology;
 import dev.topoxy.monitor.testkit.ClassicMembers;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -108,7 +111,7 @@ class ReportCommandsTest extends AbstractApiTest {
                                 + each.get("event").asText() + " " + each.path("number")))
                 .containsExactly("b rejected ", "a returned 1", "a deployed 2", "b deployed 1", "a deployed 1");
         assertThat(run("versions", "b"))
-                .containsPattern("Z +deployed +1 +pushed +b\n")
+                .containsPattern("Z +deployed +1 +pushed +streams +b\n")
                 .doesNotContain(" a\n");
         assertThat(run("versions", "a", "--since", all.at("/2/time").asText()))
                 .containsOnlyOnce("deployed")
@@ -116,6 +119,25 @@ class ReportCommandsTest extends AbstractApiTest {
         assertThat(run("versions", "--since", "1d")).isEqualTo(run("versions", "--since", "2020-01-01"));
         assertThat(run("diff", "a", "--from", "1", "--to", all.at("/2/id").asText()))
                 .contains(seconds(all.at("/1/time")), seconds(all.at("/2/time")));
+    }
+
+    @Test
+    void versions_shows_that_the_protocol_was_switched() throws Exception {
+        var topics = new PartialTopology(
+                List.of(PartialTopology.Subtopology.reading("0", List.of("in"), List.of())),
+                List.of(),
+                false,
+                List.of(),
+                List.of(),
+                true);
+        var classic = DescriptionVersion.observed(
+                topics, Optional.empty(), "", Instant.now().minusSeconds(60));
+        store.replaceObserved("a", ObservedHistory.NONE, ObservedHistory.NONE.withNext(classic));
+        pushLater("a", 1, "first");
+
+        assertThat(run("versions", "a"))
+                .containsPattern("deployed +2 +pushed +streams +a\n")
+                .containsPattern("deployed +1 +observed +classic +a\n");
     }
 
     @Test
