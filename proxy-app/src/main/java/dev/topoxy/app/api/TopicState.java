@@ -62,7 +62,7 @@ public record TopicState(
             return new PartitionLag(
                     offsets.partition(),
                     offsets.lag().orElseThrow(),
-                    application.taskOf(offsets.topic(), offsets.partition()).orElse(null),
+                    application.taskOf(offsets).orElse(null),
                     offsets.member().orElse(""),
                     estimatesOf(offsets),
                     Condition.of(offsets),

@@ -347,7 +347,7 @@ final class LagDiagnosis {
     private Problem locate(Problem problem, PartitionOffsets partition, long offset) {
         return problem.in(partition)
                 .atOffset(offset)
-                .inTask(application.taskOf(partition.topic(), partition.partition()))
+                .inTask(application.taskOf(partition))
                 .atMember(partition.member());
     }
 

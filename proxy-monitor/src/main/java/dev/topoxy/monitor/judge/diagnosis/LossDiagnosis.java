@@ -191,7 +191,7 @@ final class LossDiagnosis {
         return Problem.of(kind, (isShorterChangelog(first) ? side : "") + first.topic(), title, text, latest.at())
                 .in(first)
                 .atOffset(first.from())
-                .inTask(application.taskOf(first.topic(), first.partition()))
+                .inTask(partition().flatMap(application::taskOf))
                 .atMember(partition().flatMap(PartitionOffsets::member));
     }
 

@@ -92,7 +92,7 @@ record Stall(List<PartitionOffsets> partitions, Instant since) {
         long offset = backlog(first).offset();
         return problem.in(first)
                 .atOffset(offset)
-                .inTask(application.taskOf(first.topic(), first.partition()))
+                .inTask(application.taskOf(first))
                 .withCommands(ShellCommand.sequence(partitions.stream()
                         .limit(1 + MAX_ALTERNATIVES)
                         .map(each -> ShellCommand.SHOW_RECORDS.with(

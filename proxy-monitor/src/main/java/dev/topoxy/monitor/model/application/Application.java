@@ -18,6 +18,7 @@ import dev.topoxy.monitor.model.expectation.DiagnosisTimeouts;
 import dev.topoxy.monitor.model.member.MemberHistory;
 import dev.topoxy.monitor.model.member.MemberState;
 import dev.topoxy.monitor.model.offset.GroupOffsets;
+import dev.topoxy.monitor.model.offset.PartitionOffsets;
 import dev.topoxy.monitor.model.offset.PositionHistory;
 import dev.topoxy.monitor.model.restore.Restores;
 import dev.topoxy.monitor.observe.activity.GroupActivity;
@@ -355,8 +356,30 @@ public record Application(
                 .filter(flow -> flow.direction() == Direction.CONSUMED
                         && flow.topic().equals(topic)
                         && !flow.task().isEmpty())
+                .map(flow -> Tasks.subtopology(flow.task()))
                 .findFirst()
-                .map(flow -> Tasks.subtopology(flow.task()) + "_" + partition);
+                .or(() -> topology.topology().stream()
+                        .flatMap(seen -> seen.subtopologies().stream())
+                        .filter(each -> each.sourceTopics().contains(topic)
+                                || each.repartitionSources().contains(topic))
+                        .map(PartialTopology.Subtopology::id)
+                        .findFirst())
+                .map(subtopology -> subtopology + "_" + partition);
+    }
+
+    /** Like {@link #taskOf(String, int)}, but also knows the task if its member has no other with that partition number. */
+    public Optional<String> taskOf(PartitionOffsets input) {
+        if (membership.isPlainConsumer()) {
+            return Optional.empty();
+        }
+        return taskOf(input.topic(), input.partition()).or(() -> {
+            List<String> tasks = membership.members().stream()
+                    .filter(member -> input.member().equals(Optional.of(member.id())))
+                    .flatMap(member -> member.active().stream())
+                    .filter(task -> Tasks.partition(task).equals(String.valueOf(input.partition())))
+                    .toList();
+            return tasks.size() == 1 ? Optional.of(tasks.get(0)) : Optional.empty();
+        });
     }
 
     /** Returns a description of a rebalance for the user. */

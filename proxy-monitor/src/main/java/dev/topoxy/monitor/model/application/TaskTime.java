@@ -3,7 +3,6 @@ package dev.topoxy.monitor.model.application;
 import dev.topoxy.filters.group.Tasks;
 import dev.topoxy.filters.support.HumanReadable;
 import dev.topoxy.filters.topology.InternalTopics;
-import dev.topoxy.filters.topology.PartialTopology;
 import dev.topoxy.monitor.model.expectation.DiagnosisTimeouts;
 import dev.topoxy.monitor.model.offset.PartitionOffsets;
 import dev.topoxy.monitor.model.offset.PartitionPosition;
@@ -69,14 +68,7 @@ public record TaskTime(String task, List<TopicPartition> partitions, Instant tim
     }
 
     private static Optional<String> subtopologyOf(Application application, String topic) {
-        Optional<String> reported = application.taskOf(topic, 0).map(Tasks::subtopology);
-        return reported.or(() -> application.topology().topology().stream()
-                        .flatMap(topology -> topology.subtopologies().stream())
-                        .filter(each -> each.sourceTopics().contains(topic)
-                                || each.repartitionSources().contains(topic))
-                        .map(PartialTopology.Subtopology::id)
-                        .findFirst())
-                .or(() -> onlySubtopology(application));
+        return application.taskOf(topic, 0).map(Tasks::subtopology).or(() -> onlySubtopology(application));
     }
 
     private static Optional<String> onlySubtopology(Application application) {
