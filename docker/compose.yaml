@@ -36,6 +36,8 @@ services:
             listen: 0.0.0.0:19092
             advertised: topoxy:19092
             allow.hidden.addresses: true    # This broker has no ACLs that name a host.
+            # Shows latency and busy threads. Off by default, because it can crash an application (KAFKA-10025).
+            telemetry.accept.rocksdb.crash.risk: true
     ports:
       - 127.0.0.1:9190:9190
     volumes:

@@ -194,10 +194,14 @@ class ApplicationsIT {
             Awaitility.await()
                     .atMost(AWAIT_TIMEOUT)
                     .untilAsserted(() -> assertThat(shown.exported())
-                            .containsPattern(
-                                    "topoxy_application_records_consumed_total\\{.*group=\"watched\".*} 100\\b")
-                            .contains("topoxy_application_lag_records{")
-                            .doesNotContain("StreamThread"));
+                            .contains("topoxy_application_lag_records{", "topoxy_application_input_records_per_second{")
+                            .doesNotContain("StreamThread", "topoxy_application_dropped_records_per_minute{"));
+            assertThat(shown.details().path("noMetrics").asText()).contains("KAFKA-10025");
+            assertThat(shown.details().findValues("dropped")).isEmpty();
+            assertThat(Command.named("explain")
+                            .orElseThrow()
+                            .run(List.of(APPLICATION, "--admin", "http://" + shown.admin()), Map.of()))
+                    .containsOnlyOnce("telemetry.accept.rocksdb.crash.risk");
 
             proxy.restart();
             awaitSameAsBroker(kafka, 1);

@@ -192,7 +192,7 @@ class EarlierReleaseIT {
         assertThat(details.path("lag").asLong(-1)).isZero();
         assertThat(details.path("topics").findValuesAsText("topic"))
                 .contains(application.app.setup().topics().orders());
-        assertThat(details.path("noMetrics").asText()).isEmpty();
+        assertThat(details.has("noMetrics")).isEqualTo(own.details().has("noMetrics"));
         assertThat(details.has("recordsInPerSecond")).isTrue();
         assertThat(other.members()).isEqualTo(own.members());
         assertThat(other.members().values())

@@ -109,7 +109,7 @@ class WireTopologyIT {
                 topology.description:
                   group.streams.topology.description.class: %s
                   plugin.config: {%s}
-                telemetry: {interval.ms: 2000}
+                telemetry: {interval.ms: 2000, accept.rocksdb.crash.risk: true}
                 %s
             """.formatted(
                         mode,

@@ -19,12 +19,14 @@ record Proxy(ProxyProcess process, ProxyApi api) {
      * Starts a proxy with default settings, except for its store and the {@link DeclaredJobs}.
      *
      * @param store the section {@code topology.description}, or empty for the default
+     * @param measuresThreads whether the proxy also requests the metrics of stream threads
      */
     static Proxy start(
             Optional<Path> otherRelease,
             String brokers,
             Mode mode,
             Optional<String> store,
+            boolean measuresThreads,
             Map<String, String> environment,
             Path log) {
         String listen = "127.0.0.1:" + FreePorts.consecutive(ProxyProcess.PORTS);
@@ -37,6 +39,7 @@ record Proxy(ProxyProcess process, ProxyApi api) {
             """.formatted(brokers, listen)
                 + store.map(section -> "    topology.description: " + section + "\n")
                         .orElse("")
+                + (measuresThreads ? "    telemetry.accept.rocksdb.crash.risk: true\n" : "")
                 + "mode: " + mode.name().toLowerCase(Locale.ROOT) + "\n"
                 + DeclaredJobs.yaml()
                 + "admin: {listen: " + admin + ", applications: all}\n";

@@ -33,7 +33,7 @@ final class QuietSituations {
             Incident.of("trailing-markers", CLASSIC, QuietSituations::consumerCommitsBeforeMarkers),
             Incident.of("markers-after-stop", STREAMS, QuietSituations::stoppedApplicationHasOnlyMarkersLeft),
             Incident.of("quiet-topic", CLASSIC, QuietSituations::consumerWaitsOnQuietTopic),
-            Incident.of("foreign-key-join", STREAMS, QuietSituations::joinDropsStaleResponses),
+            Incident.of("foreign-key-join", STREAMS.measured(), QuietSituations::joinDropsStaleResponses),
             Incident.of("last-marker", CLASSIC.exactlyOnce(), QuietSituations::inputEndsWithMarker),
             Incident.of("rare-commits", CLASSIC, QuietSituations::commitsEvery30Seconds),
             Incident.of("suppressed", STREAMS, QuietSituations::suppressesRecords),

@@ -18,6 +18,8 @@ record Setup(String protocol, boolean isExactlyOnce, int instances, Route route,
     enum Route {
         /** One proxy with default settings, which can ask the brokers itself. */
         PROXY,
+        /** Like {@link #PROXY}, but it also requests the metrics of stream threads. */
+        MEASURED,
         /** One proxy without credentials, in front of a listener that requires a login and checks ACLs. */
         SECURED,
         /** Proxies that share a {@code kafka} store. The instances are spread over them. */
@@ -34,6 +36,10 @@ record Setup(String protocol, boolean isExactlyOnce, int instances, Route route,
 
     Setup secured() {
         return new Setup(protocol, isExactlyOnce, instances, Route.SECURED, ownBrokers);
+    }
+
+    Setup measured() {
+        return new Setup(protocol, isExactlyOnce, instances, Route.MEASURED, ownBrokers);
     }
 
     Setup sidecars() {

@@ -34,7 +34,11 @@ final class SlowRhythms {
             Incident.ofLag("checkpoints-3min-killed", CLASSIC, SlowRhythms::checkpointingJobIsKilled),
             Incident.ofLag("checkpoints-too-slow", CLASSIC, SlowRhythms::checkpointingJobIsTooSlow),
             Incident.of("commits-5min", CLASSIC, SlowRhythms::commitsEveryFiveMinutes),
-            new Incident("commits-rarely-hangs", CLASSIC, Duration.ofSeconds(210), SlowRhythms::rareCommitterHangs),
+            new Incident(
+                    "commits-rarely-hangs",
+                    CLASSIC.measured(),
+                    Duration.ofSeconds(210),
+                    SlowRhythms::rareCommitterHangs),
             Incident.of("job-returns", CLASSIC, SlowRhythms::jobReturns),
             new Incident("job-stays-away", CLASSIC, Duration.ofSeconds(150), SlowRhythms::jobStaysAway));
 

@@ -36,6 +36,9 @@ final class Stage implements AutoCloseable {
 
     private static final @Nullable Level CLIENT_LOG_LEVEL = CLIENT_LOG.getLevel();
 
+    /** The name of the proxy of {@link Route#MEASURED}. */
+    private static final String MEASURED = "measured";
+
     private static final String STORE_CLASS = "group.streams.topology.description.class";
     private static final Optional<String> SHARED_STORE = Optional.of("{" + STORE_CLASS + ": kafka}");
 
@@ -127,6 +130,7 @@ final class Stage implements AutoCloseable {
                         links.isEmpty() ? KafkaBroker.INTERNAL : KafkaBroker.LINKED,
                         Mode.GATEWAY,
                         proxyEnvironment));
+            case MEASURED -> List.of(start(MEASURED, KafkaBroker.INTERNAL, Mode.GATEWAY, Map.of()));
             case SECURED -> List.of(start("secured", KafkaBroker.CLIENT, Mode.GATEWAY, Map.of()));
             case SIDECARS ->
                 List.of(
@@ -169,8 +173,16 @@ final class Stage implements AutoCloseable {
             Mode mode,
             Optional<String> store,
             Map<String, String> environment) {
+        // A recording has all metrics, so that it can be replayed with and without them.
+        boolean measuresThreads = name.equals(MEASURED) || poller().isPresent();
         Proxy proxy = Proxy.start(
-                release, cluster.bootstrap(listener), mode, store, environment, directory.resolve(name + ".log"));
+                release,
+                cluster.bootstrap(listener),
+                mode,
+                store,
+                measuresThreads,
+                environment,
+                directory.resolve(name + ".log"));
         started.add(proxy);
         return proxy;
     }

@@ -80,7 +80,7 @@ public final class RunningShop implements AutoCloseable {
         return "  - name: " + name + "\n    bootstrap.servers: " + bootstrapServers + "\n    listen: " + listen
                 + "\n    topology.changes: allow\n    topology.changes.groups: {tallies: allow-safe}"
                 + "\n    " + ProxyConfigFile.fileStore(directory.resolve(name))
-                + "\n    telemetry:\n      interval.ms: 1000\n";
+                + "\n    telemetry:\n      interval.ms: 1000\n      accept.rocksdb.crash.risk: true\n";
     }
 
     private void produce(int records) {

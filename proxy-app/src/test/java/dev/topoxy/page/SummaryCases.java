@@ -54,6 +54,18 @@ abstract class SummaryCases extends PageCases {
     }
 
     @Test
+    void an_application_without_metrics_says_once_why_and_has_no_empty_columns() {
+        open(application("ledger", ""));
+        awaitText(".no-metrics", "No live metrics");
+        assertThat(count(".no-metrics")).isOne();
+
+        open(application("ledger", "/members"));
+        awaitText(".instances", "Active tasks");
+        assertThat(text(".instances")).doesNotContain("Busy", "not reported");
+        assertQuiet();
+    }
+
+    @Test
     void a_plain_consumer_has_lag_and_owners_but_no_topology() throws IOException {
         open(application("mailer", ""));
         awaitCount(4, ".topics .partition .lag");

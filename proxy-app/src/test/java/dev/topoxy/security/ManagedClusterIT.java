@@ -25,6 +25,7 @@ import dev.topoxy.testkit.KafkaArtifacts;
 import dev.topoxy.testkit.KafkaBroker;
 import dev.topoxy.testkit.KafkaCluster;
 import dev.topoxy.testkit.ProxyProcess;
+import dev.topoxy.testkit.Scrape;
 import dev.topoxy.testkit.SelfSigned;
 import dev.topoxy.testkit.StreamsApp;
 import dev.topoxy.testkit.TestPluginJar;
@@ -242,7 +243,9 @@ class ManagedClusterIT {
                 JsonNode shown = json(api + "/main/applications/" + APPLICATION);
                 assertThat(shown.path("members")).isNotEmpty();
                 assertThat(shown.at("/version/number").asInt()).isPositive();
-                assertThat(shown.hasNonNull("noMetrics")).as(shown.toString()).isFalse();
+                assertThat(Scrape.of(adminAddress).sum("topoxy_telemetry_push_seconds_count"))
+                        .as("stored metrics of the application's admin client")
+                        .isPositive();
             });
             assertThat(application.failure()).isEmpty();
             assertThat(doctor(options))

@@ -58,10 +58,15 @@ final class CollectingProxy implements ProxyUnderTest, TelemetryListener {
     private final TelemetryPipeline telemetry;
     private final ProxyServer server;
 
+    /** Starts a proxy that, as by default, requests no metrics from the threads of Kafka Streams. */
     CollectingProxy(String bootstrapServers) throws Exception {
+        this(bootstrapServers, TelemetrySettings.DEFAULT.readsStoreGauges());
+    }
+
+    CollectingProxy(String bootstrapServers, boolean readsStoreGauges) throws Exception {
         topologies = TestFilters.open(TopologyDescriptionSettings.memory(), Optional.empty());
 
-        var settings = new TelemetrySettings(INTERVAL, List.of(), true, Optional.empty());
+        var settings = new TelemetrySettings(INTERVAL, List.of(), readsStoreGauges, true, Optional.empty());
         telemetry = new TelemetryPipeline("main", settings, share, HeapShare.unlimited(), this, TaskRunner.SYSTEM);
         GroupRegistry members = new GroupRegistry(HeapShare.unlimited(), System::nanoTime, InstantSource.system());
         server = ProxyServer.start(

@@ -71,7 +71,7 @@ class HostileMetricsIT {
                     .all()
                     .get();
         }
-        try (CollectingProxy proxy = new CollectingProxy(cluster.bootstrap());
+        try (CollectingProxy proxy = new CollectingProxy(cluster.bootstrap(), true);
                 RawClient ofThread = login(proxy, "admin", THREAD);
                 RawClient ofProcess = login(proxy, "admin", "shop-admin");
                 RawClient likeThread = login(proxy, "alice", THREAD);
@@ -105,7 +105,7 @@ class HostileMetricsIT {
     @ValueSource(strings = {"classic", "consumer"})
     void only_members_report_for_a_consumer_group(String protocol) throws Exception {
         String group = "forged-" + protocol;
-        try (CollectingProxy proxy = new CollectingProxy(direct);
+        try (CollectingProxy proxy = new CollectingProxy(direct, true);
                 KafkaConsumer<String, String> consumer = new KafkaConsumer<>(
                         Map.of(
                                 "bootstrap.servers", proxy.bootstrap(),
@@ -131,7 +131,7 @@ class HostileMetricsIT {
 
     @Test
     void only_members_report_for_a_streams_group() throws Exception {
-        try (CollectingProxy proxy = new CollectingProxy(direct);
+        try (CollectingProxy proxy = new CollectingProxy(direct, true);
                 RawClient client = RawClient.connect(proxy.bootstrap(), THREAD)) {
             RawReporter.identifyAsJava(client);
             join(client, "forged-streams");
@@ -146,7 +146,7 @@ class HostileMetricsIT {
                 .setGroupId("forged-share")
                 .setMemberId(Uuid.randomUuid().toString())
                 .setSubscribedTopicNames(List.of("missing"));
-        try (CollectingProxy proxy = new CollectingProxy(direct);
+        try (CollectingProxy proxy = new CollectingProxy(direct, true);
                 RawClient client = RawClient.connect(proxy.bootstrap(), THREAD)) {
             RawReporter.identifyAsJava(client);
             var joined = client.call(heartbeat, 1).as(ShareGroupHeartbeatResponseData.class);
@@ -182,7 +182,7 @@ class HostileMetricsIT {
 
     @Test
     void hostile_metrics_use_little_memory_and_change_no_other_group() throws Exception {
-        try (CollectingProxy proxy = new CollectingProxy(direct);
+        try (CollectingProxy proxy = new CollectingProxy(direct, true);
                 RawClient client = RawClient.connect(proxy.bootstrap())) {
             RawReporter victim = new RawReporter(client);
             join(client, "victim");

@@ -64,7 +64,7 @@ class LiveMetricsIT {
     @BeforeAll
     static void start() throws Exception {
         cluster = TelemetryBroker.shared();
-        proxy = new CollectingProxy(cluster.bootstrap(KafkaBroker.INTERNAL));
+        proxy = new CollectingProxy(cluster.bootstrap(KafkaBroker.INTERNAL), true);
     }
 
     @AfterAll

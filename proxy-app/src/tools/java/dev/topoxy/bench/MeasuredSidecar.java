@@ -57,6 +57,7 @@ final class MeasuredSidecar implements AutoCloseable {
             clusters:
               - bootstrap.servers: %s
                 listen: %s
+                telemetry.accept.rocksdb.crash.risk: true
                 topology.description:
                   group.streams.topology.description.class: kafka
                   plugin.config: %s

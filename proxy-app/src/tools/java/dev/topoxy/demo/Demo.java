@@ -80,6 +80,10 @@ final class Demo {
                 say("");
                 say("    Open http://" + admin);
                 say("");
+                say(
+                        "The demo sets telemetry.accept.rocksdb.crash.risk, to show latency and busy threads. It is off by");
+                say("default, because those metrics can crash an application that uses RocksDB (KAFKA-10025).");
+                say("");
                 if (dev) {
                     say("To debug the proxy, connect your IDE to port " + DEBUG + ".");
                     say("After you edit a file in" + RESOURCES + ", reload the page.");
@@ -114,6 +118,7 @@ final class Demo {
                 bootstrap.servers: %s
                 listen: %s
                 topology.changes: allow-safe
+                telemetry.accept.rocksdb.crash.risk: true
                 %s
             """.formatted(
                 admin, brokers, listen, ProxyConfigFile.fileStore(Cleanup.temporaryDirectory("topoxy-demo-store-"))));

@@ -36,6 +36,7 @@ import dev.topoxy.monitor.observe.query.BrokerQueries;
 import dev.topoxy.monitor.observe.query.IsolatedQueries;
 import dev.topoxy.monitor.observe.telemetry.LiveMetrics;
 import dev.topoxy.monitor.observe.telemetry.TelemetryPipeline;
+import dev.topoxy.monitor.observe.telemetry.TelemetrySettings;
 import dev.topoxy.monitor.observe.traffic.TopicUse;
 import dev.topoxy.monitor.observe.traffic.TrafficTracker;
 import dev.topoxy.monitor.report.lineage.LineageUpdates;
@@ -297,6 +298,7 @@ public final class Monitor implements AutoCloseable {
                 versions,
                 coordinator.lineage(),
                 liveMetrics(),
+                settings.telemetry().filter(TelemetrySettings::readsStoreGauges).isPresent(),
                 discovered(),
                 settings.exportsDiscovered(),
                 settings.declaredLimits());

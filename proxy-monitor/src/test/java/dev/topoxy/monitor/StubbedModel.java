@@ -60,6 +60,7 @@ public final class StubbedModel {
     private BrokerQueries brokers = new AdminQueries(new AdminConnection("main", () -> 0));
     private Mode mode = Mode.GATEWAY;
     private LiveMetrics metrics = LiveMetrics.NONE;
+    private boolean readsStoreGauges;
     private DiscoveredGroups discovered = DiscoveredGroups.NONE;
     private Optional<TopologyHistory> history = Optional.empty();
     private int maxDescriptionBytes;
@@ -116,6 +117,11 @@ public final class StubbedModel {
 
     public StubbedModel metrics(LiveMetrics value) {
         metrics = value;
+        return this;
+    }
+
+    public StubbedModel readsStoreGauges(boolean value) {
+        readsStoreGauges = value;
         return this;
     }
 
@@ -196,7 +202,14 @@ public final class StubbedModel {
                 summaries,
                 storeTime);
         return new ApplicationSources(
-                catalog, versions, () -> lineage, metrics, discovered, exportsDiscovered, declaredLimits);
+                catalog,
+                versions,
+                () -> lineage,
+                metrics,
+                readsStoreGauges,
+                discovered,
+                exportsDiscovered,
+                declaredLimits);
     }
 
     private record StubbedDeployments(

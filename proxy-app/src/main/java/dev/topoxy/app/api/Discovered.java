@@ -19,7 +19,7 @@ record Discovered(Instant time, List<String> gains, String howToConnect) {
     private static final List<String> GAINS = List.of(
             "The cause of an incident: errors, crash loops, blocked threads and open transactions",
             "Each rebalance with its reason, and the versions of the topology",
-            "Exact lag, output topics, and from Kafka Streams 3.7 live rates and latency");
+            "Exact lag, output topics, and what each thread waits for");
 
     private static final String STREAMS_GAIN =
             "From Kafka Streams 4.4 every processor in the drawing, and rolling deployments of a changed topology";

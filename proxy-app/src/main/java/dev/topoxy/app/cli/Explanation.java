@@ -83,6 +83,7 @@ final class Explanation {
             text.lag(known);
             text.learned(known.learned());
             text.streamTimes(known);
+            text.missingMetrics(known);
         });
         text.events();
         return text.lines.toString();
@@ -218,6 +219,19 @@ final class Explanation {
             lines.add("");
             lines.add("Risks that were not checked");
             details.notChecked().forEach(each -> lines.notChecked(each.reason(), each.kinds(), each.topics()));
+        }
+    }
+
+    /** Without the metrics of a running Streams application, some problems cannot be found. */
+    private void missingMetrics(ApplicationDetails details) {
+        ApplicationSummary summary = details.summary();
+        String reason = summary.noMetrics();
+        if (reason != null
+                && "streams".equals(summary.kind())
+                && !details.members().isEmpty()
+                && !details.shortages().contains(reason)) {
+            lines.add("");
+            lines.paragraph("", "No live metrics: " + reason);
         }
     }
 

@@ -6,6 +6,8 @@ import static dev.topoxy.monitor.observe.query.ClusterFeatures.METADATA_LEVEL_4_
 import dev.topoxy.app.config.cluster.ClusterConfig;
 import dev.topoxy.filters.deploy.GroupReset;
 import dev.topoxy.filters.deploy.TopologyChangeSettings;
+import dev.topoxy.monitor.observe.telemetry.StoreGauges;
+import dev.topoxy.monitor.observe.telemetry.TelemetrySettings;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -31,9 +33,7 @@ record FeatureChecks(ClusterConfig cluster, ApiVersionsResponseData broker) {
 
     List<DoctorFinding> findings() {
         List<DoctorFinding> findings = new ArrayList<>(List.of(version(), streamsProtocol()));
-        if (cluster.telemetry().isPresent()) {
-            findings.add(metrics());
-        }
+        cluster.telemetry().map(this::metrics).ifPresent(findings::add);
         if (cluster.topologyChanges().isEnabled()) {
             findings.add(deployments());
         }
@@ -64,12 +64,15 @@ record FeatureChecks(ClusterConfig cluster, ApiVersionsResponseData broker) {
                 .requiredIf(isNeeded);
     }
 
-    private DoctorFinding metrics() {
+    private DoctorFinding metrics(TelemetrySettings telemetry) {
+        String except = telemetry.readsStoreGauges()
+                ? ""
+                : "; those of stream threads need " + StoreGauges.OPT_IN + " (KAFKA-10025)";
         return DoctorFinding.yes(
                 "client metrics",
                 has(ApiKeys.GET_TELEMETRY_SUBSCRIPTIONS)
                         ? "the brokers collect them, and Topoxy shows those that they request"
-                        : "Topoxy collects them");
+                        : "Topoxy collects them" + except);
     }
 
     private DoctorFinding deployments() {

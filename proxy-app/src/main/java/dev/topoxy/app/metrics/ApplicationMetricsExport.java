@@ -10,6 +10,7 @@ import dev.topoxy.monitor.observe.activity.GroupActivity;
 import dev.topoxy.monitor.observe.activity.ThreadActivity;
 import dev.topoxy.monitor.observe.telemetry.ApplicationMetrics;
 import dev.topoxy.monitor.observe.telemetry.ApplicationMetrics.Direction;
+import dev.topoxy.monitor.observe.telemetry.StoreGauges;
 import dev.topoxy.monitor.report.alert.ChatText;
 import dev.topoxy.monitor.report.alert.PageLinks;
 import dev.topoxy.monitor.round.Verdict;
@@ -132,7 +133,8 @@ public final class ApplicationMetricsExport {
                         task -> task.restoreRemaining().orElse(0))),
         DROPPED(
                 "dropped_records_per_minute",
-                "Records that were dropped during the last minute.",
+                "Records that were dropped during the last minute. Absent if unknown: like latency, thread states, restores"
+                        + " and the counters, it needs " + StoreGauges.OPT_IN + " with Kafka Streams 4.0 and newer.",
                 sum(
                         ApplicationMetrics::tasks,
                         task -> "",

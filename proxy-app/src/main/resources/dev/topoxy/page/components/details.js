@@ -148,7 +148,7 @@ function TopicDetails({shape, drawing, notes, app, cluster}) {
         <p class="reason">The lag is ${unknownSince(app.lagUnknown?.since)}. <${Sentence} text=${app.lagUnknown?.reason} /></p>`}
       ${topic.lag === undefined && topic.unknownPartitions === undefined && shape.role !== 'output' && html`
         <p class="reason">Lag and flow are not reported. <${Sentence}
-            text=${app.noMetrics ?? (reads.some(isGlobal) ? 'Kafka Streams measures neither for global stores.' : '')} /></p>`}
+            text=${reads.some(isGlobal) ? 'Kafka Streams measures neither for global stores.' : app.noMetrics} /></p>`}
       <${Problems} problems=${problems} />
       ${topic.partitions?.length > 0 && html`<${Partitions} partitions=${topic.partitions} troubled=${problems.length > 0}
           tone=${tone} app=${app} cluster=${cluster} />`}

@@ -118,8 +118,9 @@ function Instance({name, threads, cluster, app, states, selected}) {
           ${i === 0 && html`<${InstanceName} name=${name} threads=${threads} />`}
           <td class="thread">${member.thread === undefined ? '' : 'Thread ' + member.thread}<${State}
               of=${member.memberState} /></td>
-          <td><${Busy} ratio=${member.busy} /></td>
-          <td class="number">${member.recordsPerSecond !== undefined && amount(member.recordsPerSecond)}</td>
+          ${app.noMetrics === undefined && html`
+            <td><${Busy} ratio=${member.busy} /></td>
+            <td class="number">${member.recordsPerSecond !== undefined && amount(member.recordsPerSecond)}</td>`}
           <${Tasks} cluster=${cluster} app=${app} ids=${member.active} kind="active" states=${states} />
           <${Tasks} cluster=${cluster} app=${app} ids=${member.standby ?? []} kind="standby" states=${states} />
           <${Tasks} cluster=${cluster} app=${app} ids=${member.warmup ?? []} kind="warmup" states=${states} />
@@ -137,8 +138,9 @@ function Threads({instances, cluster, app, selected}) {
   return html`
     <section class="card instances" aria-label="Instances, threads and tasks">
       <table>
-        <thead><tr><th>Instance</th><td /><th>Busy</th><th class="number">Records/s</th><th>Active tasks</th>
-          <th>Standby</th><th>Warm-up</th></tr></thead>
+        <thead><tr><th>Instance</th><td />
+          ${app.noMetrics === undefined && html`<th>Busy</th><th class="number">Records/s</th>`}
+          <th>Active tasks</th><th>Standby</th><th>Warm-up</th></tr></thead>
         ${instances.map(instance => waits(instance)
           ? html`<${Waiting} key=${instance.id} ...${instance} old=${old} />`
           : html`<${Instance} key=${instance.id} ...${instance} cluster=${cluster} app=${app} states=${states}

@@ -98,6 +98,8 @@ export function Summary({cluster, app}) {
         <p class="footnote">
           Records count as behind until their offsets are committed. Coloured bands mark problems.${hasEstimates && ' A tilde (~) marks an estimate.'}
         </p>
+        ${app.kind === 'streams' && app.members.length > 0 && !app.discovered && app.noMetrics !== undefined && html`
+          <p class="footnote no-metrics">No live metrics: <${Sentence} text=${app.noMetrics} /></p>`}
         <${Risks} app=${app} />
       </div>
       <div>

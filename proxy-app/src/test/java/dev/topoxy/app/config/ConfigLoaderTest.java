@@ -130,6 +130,7 @@ class ConfigLoaderTest {
                 telemetry:
                   interval.ms: 5000
                   metrics: [org.apache.kafka.consumer., org.apache.kafka.producer.]
+                  accept.rocksdb.crash.risk: true
                   prometheus: false
                   otlp:
                     url: http://collector:4318/v1/metrics
@@ -206,6 +207,7 @@ class ConfigLoaderTest {
                                 Optional.of(new TelemetrySettings(
                                         Duration.ofMillis(5000),
                                         List.of("org.apache.kafka.consumer.", "org.apache.kafka.producer."),
+                                        true,
                                         false,
                                         Optional.of(HttpEndpoint.of(
                                                 URI.create("http://collector:4318/v1/metrics"),

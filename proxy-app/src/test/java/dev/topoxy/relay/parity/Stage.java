@@ -171,7 +171,9 @@ final class Stage implements AutoCloseable {
                 ? ", topology.description: {group.streams.topology.description.class: kafka, plugin.config: {topic: "
                         + storeTopic() + ", replication.factor: 1, start.timeout.ms: 0}}"
                 : "";
-        String monitor = fault.monitored ? "telemetry: {interval.ms: 1000}" : "monitor.applications: false";
+        String monitor = fault.monitored
+                ? "telemetry: {interval.ms: 1000, accept.rocksdb.crash.risk: true}"
+                : "monitor.applications: false";
         return "{name: %s, bootstrap.servers: '%s', %s, %s, upstream: {%s}%s%s}"
                 .formatted(gateway, bootstrapServers(), listen, monitor, upstream, ports, store);
     }

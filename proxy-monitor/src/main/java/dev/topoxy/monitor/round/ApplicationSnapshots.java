@@ -150,7 +150,7 @@ public final class ApplicationSnapshots {
                 offsets.isOnlyListed(name),
                 exportsAsDiscovered(application) ? UnaryOperator.identity() : selecting(here, application.offsets()),
                 fleet.whyMembersAreMissing(name),
-                MissingMetrics.reason(application, sources.metrics(), startedAt, share, telemetryShare));
+                MissingMetrics.reason(application, sources, startedAt, share, telemetryShare));
     }
 
     /** Returns a function that selects the same part of the offsets again. It holds one bit for each partition. */

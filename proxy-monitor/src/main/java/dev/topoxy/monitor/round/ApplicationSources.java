@@ -16,6 +16,7 @@ import java.util.function.Supplier;
  * @param catalog the groups and their stored topology descriptions
  * @param lineage returns the export to the data catalog, if there is one
  * @param metrics the metrics that clients report
+ * @param readsStoreGauges whether Topoxy requests metrics from clients that may have the gauges of RocksDB stores
  * @param discovered the applications that use no proxy, and were found by querying the brokers
  * @param exportsDiscovered whether this process exports the lag of the discovered applications
  */
@@ -24,6 +25,7 @@ public record ApplicationSources(
         TopologyVersions versions,
         Supplier<Optional<LineageExporter>> lineage,
         LiveMetrics metrics,
+        boolean readsStoreGauges,
         DiscoveredGroups discovered,
         boolean exportsDiscovered,
         DeclaredLimitsByPattern declaredLimits) {}

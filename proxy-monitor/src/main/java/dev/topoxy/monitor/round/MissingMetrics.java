@@ -7,6 +7,7 @@ import dev.topoxy.monitor.model.application.Application;
 import dev.topoxy.monitor.model.member.MemberHistory;
 import dev.topoxy.monitor.observe.telemetry.ClientBug;
 import dev.topoxy.monitor.observe.telemetry.LiveMetrics;
+import dev.topoxy.monitor.observe.telemetry.StoreGauges;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
@@ -14,7 +15,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Explains to the user why the clients of an application report no metrics (KIP-714). The explanation only blames the
+ * Explains to the user why the members of an application report no metrics (KIP-714). The explanation only blames the
  * settings of the clients after all other causes have been ruled out.
  */
 final class MissingMetrics {
@@ -25,20 +26,26 @@ final class MissingMetrics {
     /** When this fraction of the memory for client metrics is used, there may be no room for another application. */
     private static final double NEARLY_FULL = 0.9;
 
+    private static final String NOT_REQUESTED = "Dropped records, latency and busy threads are unknown."
+            + " Kafka Streams 4.0 and newer can report them, but that can crash a JVM that uses RocksDB (KAFKA-10025)."
+            + " To request them anyway, set " + StoreGauges.OPT_IN + " and restart the application."
+            + " If the brokers collect client metrics, subscribe to them there instead.";
+
     private MissingMetrics() {}
 
     /**
-     * Returns why the clients report no metrics, or empty if they do report metrics.
+     * Returns why the members report no metrics, or empty if they do. The admin client of a Streams process is no member.
      *
      * @param start time when this proxy started
      */
     static Optional<String> reason(
             Application application,
-            LiveMetrics metrics,
+            ApplicationSources sources,
             Instant start,
             HeapShare groupsShare,
             HeapShare telemetryShare) {
-        if (application.reported().isPresent()) {
+        LiveMetrics metrics = sources.metrics();
+        if (!application.metrics().threads().isEmpty()) {
             return Optional.empty();
         }
         if (application.discovered().isPresent()) {
@@ -59,10 +66,20 @@ final class MissingMetrics {
             return Optional.of(bug.get().explanation() + " This application uses one of them. "
                     + bug.get().fix());
         }
-        if (metrics.history(application.name()).isPresent()) {
+        if (!sources.readsStoreGauges() && mayHaveStoreGauges(application)) {
+            return Optional.of(NOT_REQUESTED);
+        }
+        if (application.reported().isEmpty()
+                && metrics.history(application.name()).isPresent()) {
             return Optional.of("The clients have stopped reporting metrics.");
         }
         return Optional.of(whyNeverReported(application, start, telemetryShare));
+    }
+
+    private static boolean mayHaveStoreGauges(Application application) {
+        return application.membership().members().stream()
+                .anyMatch(member -> StoreGauges.mayBeIn(
+                        member.clientId(), member.clientVersion().orElse("")));
     }
 
     private static String whyNeverReported(Application application, Instant start, HeapShare telemetryShare) {
@@ -81,6 +98,10 @@ final class MissingMetrics {
                 application.memberHistory().runs().stream().map(MemberHistory.Run::start));
         if (Stream.concat(joined, Stream.of(start)).anyMatch(application.time().minus(FIRST_METRICS)::isBefore)) {
             return "The first metrics arrive about 20 s after the start.";
+        }
+        if (application.reported().isPresent()) {
+            return "The stream threads report no metrics. They only do if their proxy had " + StoreGauges.OPT_IN
+                    + " when they started, or if the brokers subscribe to their metrics.";
         }
         // Only the proxy that a client connects to knows its version.
         String bugs = Stream.of(ClientBug.values()).map(ClientBug::explanation).collect(Collectors.joining(" "));

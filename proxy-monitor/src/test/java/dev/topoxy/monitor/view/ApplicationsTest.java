@@ -49,6 +49,7 @@ class ApplicationsTest {
     private final ReportedMetrics metrics = new ReportedMetrics("other");
     private Instant now = ReportedMetrics.NOW;
     private final GroupRegistry groups = registry();
+    private boolean readsStoreGauges = true;
 
     /** The steady time of the model, which only passes while it diagnoses. */
     private long modelNanos;
@@ -69,6 +70,7 @@ class ApplicationsTest {
         model = new StubbedModel(here, Clocks.of(() -> modelNanos, () -> now))
                 .fleet(Fleets.of(groups))
                 .metrics(metrics)
+                .readsStoreGauges(readsStoreGauges)
                 .heap(groupsShare, telemetryShare)
                 .verdictsIn(verdictsShare)
                 .start();
@@ -121,6 +123,17 @@ class ApplicationsTest {
         heartbeat("b");
         assertThat(whyNoMetrics())
                 .hasValueSatisfying(reason -> assertThat(reason).contains("enable.metrics.push=false", "3.7.1"));
+    }
+
+    @Test
+    void stream_threads_that_are_not_asked_for_metrics_get_the_risk_and_the_setting_as_the_reason_at_once() {
+        readsStoreGauges = false;
+        applications(groups);
+        join("a");
+
+        assertThat(whyNoMetrics().orElseThrow())
+                .contains("KAFKA-10025", "telemetry.accept.rocksdb.crash.risk: true")
+                .doesNotContain("enable.metrics.push");
     }
 
     @Test

@@ -37,6 +37,13 @@ final class TelemetrySection {
             "none",
             "Additional metrics that clients send, as prefixes of their names such as "
                     + "`org.apache.kafka.consumer.coordinator.`. `*` requests all metrics.");
+    private static final ConfigKey<Boolean> ACCEPT_CRASH_RISK = ConfigKey.of(
+            "accept.rocksdb.crash.risk",
+            ValueTypes.BOOLEAN,
+            "false",
+            "Whether Topoxy also requests metrics from the threads of Kafka Streams 4.0 and newer, such as dropped "
+                    + "records and latency. Each push then reads RocksDB's gauges, which "
+                    + "[can crash the application's JVM](applications.md#metrics-of-stream-threads) (KAFKA-10025).");
     private static final ConfigKey<Boolean> PROMETHEUS = ConfigKey.of(
             "prometheus",
             ValueTypes.BOOLEAN,
@@ -53,7 +60,7 @@ final class TelemetrySection {
     static final Section SECTION = new Section(
             "clusters[].telemetry",
             "Live metrics of applications. See [Live metrics](applications.md#live-metrics).",
-            List.of(ENABLED, INTERVAL, METRICS, PROMETHEUS),
+            List.of(ENABLED, ACCEPT_CRASH_RISK, INTERVAL, METRICS, PROMETHEUS),
             List.of(OTLP.section()));
 
     private TelemetrySection() {}
@@ -63,6 +70,7 @@ final class TelemetrySection {
         TelemetrySettings settings = new TelemetrySettings(
                 telemetry.getOrDefault(INTERVAL),
                 telemetry.get(METRICS).orElse(List.of()),
+                telemetry.getOrDefault(ACCEPT_CRASH_RISK),
                 telemetry.getOrDefault(PROMETHEUS),
                 telemetry.optionalSection(OTLP.section()).flatMap(OTLP::read));
         return telemetry.getOrDefault(ENABLED) ? Optional.of(settings) : Optional.empty();

@@ -108,16 +108,15 @@ final class GroupMetrics {
     }
 
     /**
-     * Replaces the latest report of a process. Ignores a process until one of its threads has reported.
+     * Replaces the latest report of a process.
      *
      * @return false if the report does not fit
      */
-    boolean tryReportProcess(String clientId, PushedMetrics pushed, long pushedNanos) {
+    boolean tryReportProcess(PushedMetrics pushed, long pushedNanos) {
         advanceHistory(pushedNanos);
         ProcessMetrics known = processes.get(pushed.processId());
-        boolean isAccepted = known == null
-                ? processes.size() < MAX_PROCESSES && hasThreadOf(clientId)
-                : processes.isLatest(pushed.processId(), pushedNanos);
+        boolean isAccepted =
+                known == null ? processes.size() < MAX_PROCESSES : processes.isLatest(pushed.processId(), pushedNanos);
         PushedMetrics total = pushed.addedTo(series -> known == null ? 0 : known.failedSinceStart());
         Optional<ProcessMetrics> process = ProcessMetrics.of(total, known, isNew(pushed), pushedNanos);
         if (!isAccepted || process.isEmpty()) {
@@ -133,16 +132,6 @@ final class GroupMetrics {
      */
     private boolean isNew(PushedMetrics pushed) {
         return pushed.ageNanos() < expiryNanos;
-    }
-
-    /**
-     * Returns whether an admin client belongs to the process of one of the group's stream threads, judging by client
-     * ids.
-     */
-    private boolean hasThreadOf(String adminClientId) {
-        return members.matching(report -> true).values().stream()
-                .flatMap(member -> ProcessMetrics.adminClientId(member.clientId()).stream())
-                .anyMatch(adminClientId::equals);
     }
 
     /**

@@ -96,13 +96,10 @@ public final class MetricsTable implements LiveMetrics {
     /** Updates the group of a push. Returns false if the group was dropped because it does not fit. */
     synchronized boolean tryStore(Push push, PushedMetrics pushed) {
         Sender sender = push.sender();
-        if (!sender.isMember() && groups.get(sender.groupId()) == null) {
-            return true;
-        }
         GroupMetrics group = findOrCreate(sender.groupId());
         boolean fits = sender.isMember()
                 ? group.tryReport(sender.memberId(), push.clientId(), pushed, push.receivedNanos())
-                : group.tryReportProcess(push.clientId(), pushed, push.receivedNanos());
+                : group.tryReportProcess(pushed, push.receivedNanos());
         if (push.terminating()) {
             group.remove(sender.memberId());
         }

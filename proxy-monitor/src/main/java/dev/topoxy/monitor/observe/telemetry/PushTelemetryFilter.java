@@ -30,13 +30,11 @@ final class PushTelemetryFilter extends TelemetryFilter<PushTelemetryRequestData
     /** A request begins with the id of the client instance, which has 16 bytes. */
     private static final int SUBSCRIPTION_ID_POSITION = 16;
 
-    private final Supplier<TelemetrySubscription> subscription;
     private final TelemetryListener listener;
 
     PushTelemetryFilter(
             ClientConnection connection, Supplier<TelemetrySubscription> subscription, TelemetryListener listener) {
-        super(connection);
-        this.subscription = subscription;
+        super(connection, subscription);
         this.listener = listener;
     }
 
@@ -61,7 +59,7 @@ final class PushTelemetryFilter extends TelemetryFilter<PushTelemetryRequestData
         ByteBuffer body = request.bodyStart().slice();
         boolean isComplete = body.remaining() >= SUBSCRIPTION_ID_POSITION + Integer.BYTES;
         return CompletableFuture.completedFuture(
-                isComplete ? response(body.getInt(SUBSCRIPTION_ID_POSITION)) : new PushTelemetryResponseData());
+                isComplete ? response(body.getInt(SUBSCRIPTION_ID_POSITION), call) : new PushTelemetryResponseData());
     }
 
     /**
@@ -69,7 +67,10 @@ final class PushTelemetryFilter extends TelemetryFilter<PushTelemetryRequestData
      * error, which makes the client request the current subscription at once. The client logs that error, so it must
      * not occur after every request.
      */
-    private PushTelemetryResponseData response(int subscriptionId) {
+    private PushTelemetryResponseData response(int subscriptionId, Call call) {
+        if (isLeftOut(call.context().clientId())) {
+            return new PushTelemetryResponseData().setErrorCode(LEFT_OUT);
+        }
         boolean isCurrent = subscriptionId == subscription.get().id();
         return new PushTelemetryResponseData()
                 .setErrorCode((isCurrent ? Errors.NONE : Errors.UNKNOWN_SUBSCRIPTION_ID).code());
@@ -78,6 +79,7 @@ final class PushTelemetryFilter extends TelemetryFilter<PushTelemetryRequestData
     @Override
     public CompletableFuture<PushTelemetryResponseData> handle(PushTelemetryRequestData request, Call call) {
         return call.respond(
-                request, request.terminating() ? new PushTelemetryResponseData() : response(request.subscriptionId()));
+                request,
+                request.terminating() ? new PushTelemetryResponseData() : response(request.subscriptionId(), call));
     }
 }

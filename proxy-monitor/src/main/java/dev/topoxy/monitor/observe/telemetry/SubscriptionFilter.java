@@ -19,11 +19,8 @@ import org.apache.kafka.common.protocol.ApiKeys;
 final class SubscriptionFilter
         extends TelemetryFilter<GetTelemetrySubscriptionsRequestData, GetTelemetrySubscriptionsResponseData> {
 
-    private final Supplier<TelemetrySubscription> subscription;
-
     SubscriptionFilter(ClientConnection connection, Supplier<TelemetrySubscription> subscription) {
-        super(connection);
-        this.subscription = subscription;
+        super(connection, subscription);
     }
 
     @Override
@@ -42,6 +39,10 @@ final class SubscriptionFilter
         if (connection.knownBrokerApis().filter(TelemetryFilter::hasReceiver).isPresent()) {
             return call.<GetTelemetrySubscriptionsResponseData>proceed(request)
                     .thenApply(SubscriptionFilter::preferGzip);
+        }
+        if (isLeftOut(call.context().clientId())) {
+            return CompletableFuture.completedFuture(
+                    new GetTelemetrySubscriptionsResponseData().setErrorCode(LEFT_OUT));
         }
         // Java clients fail if the id is missing, even if they have sent it.
         Uuid id = request.clientInstanceId().equals(Uuid.ZERO_UUID) ? Uuid.randomUuid() : request.clientInstanceId();

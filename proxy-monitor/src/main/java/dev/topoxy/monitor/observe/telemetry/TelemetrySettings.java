@@ -10,11 +10,16 @@ import java.util.Optional;
  *
  * @param interval time between two reports of a client
  * @param metrics prefixes of the names of additional metrics to request; {@code *} requests all
+ * @param readsStoreGauges whether metrics are also requested from clients that may have {@link StoreGauges}
  * @param prometheus whether the admin server exports the metrics in the Prometheus format
  * @param otlp collector that all metrics are forwarded to, if any
  */
 public record TelemetrySettings(
-        Duration interval, List<String> metrics, boolean prometheus, Optional<HttpEndpoint> otlp) {
+        Duration interval,
+        List<String> metrics,
+        boolean readsStoreGauges,
+        boolean prometheus,
+        Optional<HttpEndpoint> otlp) {
 
     public static final Duration DEFAULT_INTERVAL = Duration.ofSeconds(10);
 
@@ -23,7 +28,7 @@ public record TelemetrySettings(
 
     /** The default settings. */
     public static final TelemetrySettings DEFAULT =
-            new TelemetrySettings(DEFAULT_INTERVAL, List.of(), true, Optional.empty());
+            new TelemetrySettings(DEFAULT_INTERVAL, List.of(), false, true, Optional.empty());
 
     public TelemetrySettings {
         metrics = List.copyOf(metrics);

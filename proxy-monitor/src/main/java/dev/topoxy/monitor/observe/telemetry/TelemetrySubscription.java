@@ -8,7 +8,7 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.GetTelemetrySubscriptionsResponseData;
 
 /**
- * The KIP-714 subscription that Topoxy gives to all clients of a cluster: which metrics to push, and how often. The
+ * The KIP-714 subscription that Topoxy gives to the clients of a cluster: which metrics to push, and how often. The
  * subscription id depends only on the settings, so a client can send its metrics through any proxy with the same
  * settings.
  */
@@ -16,6 +16,7 @@ final class TelemetrySubscription {
 
     private final int intervalMs;
     private final List<String> metrics;
+    private final boolean readsStoreGauges;
     private final int id;
 
     TelemetrySubscription(TelemetrySettings settings) {
@@ -25,9 +26,15 @@ final class TelemetrySubscription {
                 : Stream.concat(ClientMetric.names().stream(), settings.metrics().stream())
                         .distinct()
                         .toList();
+        readsStoreGauges = settings.readsStoreGauges();
         CRC32C checksum = new CRC32C();
         checksum.update((intervalMs + " " + String.join(" ", metrics)).getBytes(StandardCharsets.UTF_8));
         id = (int) checksum.getValue();
+    }
+
+    /** Returns whether the settings allow requesting metrics from a Java client. */
+    boolean includes(String clientId, String version) {
+        return readsStoreGauges || !StoreGauges.mayBeIn(clientId, version);
     }
 
     /** Returns the id that clients send with their metrics. */

@@ -133,7 +133,7 @@ class FailedThreadsTest {
                 state,
                 SeriesKey.of(ClientMetric.FAILED_THREADS),
                 failedThreads);
-        group.tryReportProcess("shop-1-admin", new PushedMetrics("process", values, age, false), now);
+        group.tryReportProcess(new PushedMetrics("process", values, age, false), now);
     }
 
     private OptionalLong failedThreads() {

@@ -336,15 +336,11 @@ class GroupMetricsTest {
     }
 
     @Test
-    void a_process_counts_if_one_of_its_threads_is_a_member() {
+    void a_process_counts_although_none_of_its_threads_reports() {
         PushedMetrics failed =
                 new PushedMetrics("process", Map.of(SeriesKey.of(ClientMetric.PROCESS_STATE), 6.0), 0, false);
-        report("a", consumed("orders", "0_0", 1));
 
-        group.tryReportProcess("other-1-admin", failed, now);
-        assertThat(current().orElseThrow().processes()).isEmpty();
-
-        group.tryReportProcess("shop-1-admin", failed, now);
+        group.tryReportProcess(failed, now);
         assertThat(current().orElseThrow().processes()).singleElement().satisfies(process -> {
             assertThat(process.state()).isEqualTo(State.FAILED);
             assertThat(process.aliveThreads()).isEmpty();

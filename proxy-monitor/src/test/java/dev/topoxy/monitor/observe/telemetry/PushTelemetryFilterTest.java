@@ -57,7 +57,8 @@ class PushTelemetryFilterTest {
     private final MetricsTable table = new MetricsTable(INTERVAL, share, Clocks.steady(System::nanoTime));
     private final MetricsCollector collector =
             new MetricsCollector("main", table, 1_000_000, listener, TaskRunner.SYSTEM);
-    private final TelemetrySubscription subscription = new TelemetrySubscription(TelemetrySettings.DEFAULT);
+    private final TelemetrySubscription subscription =
+            new TelemetrySubscription(new TelemetrySettings(INTERVAL, List.of(), true, true, Optional.empty()));
     private final AtomicLong now = new AtomicLong();
     private final VerifiedClients clients = new VerifiedClients(INTERVAL, share, now::get);
     private final ReportAuthorizer authorizer =
