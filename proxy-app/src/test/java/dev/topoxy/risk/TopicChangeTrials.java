@@ -109,8 +109,19 @@ abstract class TopicChangeTrials {
             return change.isDeletion() && change.topic().equals("out");
         }
 
+        /** Returns whether the new task waits for the partition that another input lacks. */
+        boolean stalls() {
+            return change.withClassic() == Outcome.FINE && outcome() == Outcome.STOPS;
+        }
+
         List<String> inputs() {
             return List.of(id + "-other", id + "-in");
+        }
+
+        /** The same records in the other input of a merge would hide that those of the grown one are missing. */
+        List<String> inputs(String round) {
+            boolean isMerge = change.withClassic() == Outcome.FINE && change.withStreams() == Outcome.STOPS;
+            return isMerge && round.equals("2") ? List.of(topic()) : inputs();
         }
 
         String topic() {
@@ -157,10 +168,17 @@ abstract class TopicChangeTrials {
         boolean isConfirmed() {
             return switch (outcome()) {
                 case FINE -> keysWith("2").equals(KEYS) && app.failure().isEmpty();
-                case STOPS ->
-                    losesOutput()
+                case STOPS -> {
+                    if (stalls()) {
+                        // The caller checks that the keys of the new partition are still missing.
+                        yield app.streams().metadataForLocalThreads().stream()
+                                        .anyMatch(thread -> thread.activeTasks().size() == TopicChanges.AFTER)
+                                && !keysWith("2").isEmpty();
+                    }
+                    yield losesOutput()
                             ? problems(id).contains(topic())
                             : cannotStart || app.failure().isPresent();
+                }
                 case LOSES_STATE, WRONG_RESULTS -> !keysWith(TopicChanges.WRONG).isEmpty();
                 case UNKNOWN -> true;
             };
@@ -226,7 +244,7 @@ abstract class TopicChangeTrials {
         for (Trial trial : trials) {
             if (trial.outcome() == Outcome.FINE) {
                 assertThat(trial.keysWith(TopicChanges.WRONG)).as("%s", trial).isEmpty();
-            } else if (trial.outcome() == Outcome.WRONG_RESULTS || trial.losesOutput()) {
+            } else if (trial.outcome() == Outcome.WRONG_RESULTS || trial.losesOutput() || trial.stalls()) {
                 assertThat(trial.keysWith("2")).as("%s", trial).hasSizeLessThan(KEYS.size());
             }
         }
@@ -260,7 +278,10 @@ abstract class TopicChangeTrials {
     private void checkPrediction(Trial trial, SoftAssertions all) {
         Reply reply = trial.change.isDeletion()
                 ? topic(trial.topic(), "--delete")
-                : topic(trial.topic(), "--partitions", String.valueOf(TopicChanges.AFTER));
+                : topic(
+                        trial.topic(),
+                        "--partitions=" + TopicChanges.AFTER,
+                        "--confirm=" + trial.id + ":earliest," + trial.id + ":late_records");
         Outcome outcome = trial.outcome();
         int exitCode = outcome == Outcome.FINE ? 0 : 1;
         all.assertThat(reply.json.findValuesAsText("outcome"))
@@ -269,7 +290,7 @@ abstract class TopicChangeTrials {
         all.assertThat(reply.exitCode).as("%s", reply).isEqualTo(outcome.breaks() ? 4 : exitCode);
     }
 
-    private void change(List<Trial> trials) throws Exception {
+    final void change(List<Trial> trials) throws Exception {
         List<Trial> moved = trials.stream().filter(Trial::needsRestart).toList();
         moved.forEach(Trial::stop);
         Map<String, NewPartitions> raised = new HashMap<>();
@@ -294,14 +315,14 @@ abstract class TopicChangeTrials {
     }
 
     /** Sends each key with the number of the round to all inputs, again and again, until all trials are done. */
-    private void feed(String round, List<Trial> some, Predicate<Trial> isDone) {
+    final void feed(String round, List<Trial> some, Predicate<Trial> isDone) {
         await("round " + round).untilAsserted(() -> {
             Set<String> existing = admin.listTopics().names().get();
             send(
                     round,
                     some.stream()
                             .filter(isDone.negate())
-                            .flatMap(trial -> trial.inputs().stream())
+                            .flatMap(trial -> trial.inputs(round).stream())
                             .filter(existing::contains));
             for (var records = reader.poll(Duration.ofSeconds(1));
                     !records.isEmpty();

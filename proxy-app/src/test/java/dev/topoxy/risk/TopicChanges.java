@@ -49,14 +49,10 @@ final class TopicChanges {
                     raise(IN, FINE),
                     delete("out", STOPS),
                     app -> app.in().filter((key, value) -> true)),
-            new Case(
-                    "merge",
-                    raise(IN, FINE),
-                    delete(OTHER, STOPS),
-                    app -> app.in().merge(app.other())),
+            merge("merge"),
             new Case(
                     "twotopics",
-                    raise(OTHER, FINE),
+                    stall(OTHER),
                     delete(IN, STOPS),
                     app -> app.builder.stream(List.of(app.id + "-in", app.id + "-other"))),
             new Case(
@@ -130,7 +126,7 @@ final class TopicChanges {
                     app -> app.rekeyed().join(app.other(), (value, other) -> value, WINDOW)),
             new Case(
                     "bothrekeyed",
-                    new Change(IN, false, STOPS, UNKNOWN),
+                    new Change(IN, false, STOPS, FINE),
                     delete(IN, STOPS),
                     app -> app.rekeyed()
                             .join(app.other().selectKey((key, value) -> key), (value, other) -> value, WINDOW)),
@@ -209,6 +205,14 @@ final class TopicChanges {
 
     private TopicChanges() {}
 
+    static Case merge(String name) {
+        return new Case(name, stall(IN), delete(OTHER, STOPS), app -> app.in().merge(app.other()));
+    }
+
+    static Case copy(String name) {
+        return new Case(name, raise(IN, FINE), delete(IN, STOPS), App::in);
+    }
+
     /** Returns a version of one application, with a store of the given name. */
     static Case withStore(String store) {
         return new Case(
@@ -220,6 +224,10 @@ final class TopicChanges {
 
     private static Change raise(String topic, Outcome outcome) {
         return new Change(topic, false, outcome, outcome);
+    }
+
+    private static Change stall(String topic) {
+        return new Change(topic, false, FINE, STOPS);
     }
 
     private static Change delete(String topic, Outcome outcome) {

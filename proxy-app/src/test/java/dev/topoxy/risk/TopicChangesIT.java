@@ -1,18 +1,24 @@
 package dev.topoxy.risk;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.topoxy.app.cli.CommandException;
 import dev.topoxy.risk.TopicChanges.Case;
 import dev.topoxy.testkit.AuditRun;
 import dev.topoxy.testkit.ClusterSpec;
 import dev.topoxy.testkit.KafkaArtifacts;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.config.ConfigResource;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -37,6 +43,81 @@ class TopicChangesIT extends TopicChangeTrials {
                     .untilAsserted(() -> assertThat(problems(id))
                             .contains("partition_mismatch", id + (id.endsWith("join") ? "-other" : "-in")));
         }
+    }
+
+    @Test
+    void more_partitions_are_only_safe_with_confirmed_conditions_without_a_backlog_and_without_compaction()
+            throws Exception {
+        Case copy = TopicChanges.copy("conditions");
+        Trial trial = new Trial(copy, copy.raise(), "streams");
+        String in = trial.id + "-in";
+        String out = trial.id + "-out";
+        start(List.of(trial));
+
+        await("the lag to be committed")
+                .untilAsserted(() ->
+                        assertThat(openConditions(topic(in, "--partitions=2"))).containsExactly("earliest"));
+        assertThatThrownBy(() -> run("topic", in, "--partitions=2"))
+                .isInstanceOfSatisfying(CommandException.class, e -> {
+                    assertThat(e.exitCode()).isEqualTo(1);
+                    assertThat(e.output()).contains("Condition earliest:", "--confirm");
+                });
+        String[] confirmed = {in, "--partitions=2", "--confirm=" + trial.id + ":earliest"};
+        assertThat(topic(confirmed).exitCode()).isZero();
+
+        trial.app.streams().pause();
+        await("the backlog").untilAsserted(() -> {
+            send("2", Stream.generate(() -> in).limit(100));
+            Reply reply = topic(confirmed);
+            assertThat(reply.json().findValuesAsText("reason"))
+                    .singleElement()
+                    .asString()
+                    .contains("waiting records");
+            assertThat(reply.exitCode()).isEqualTo(1);
+        });
+
+        admin.alterConsumerGroupOffsets("plain", Map.of(new TopicPartition(out, 0), new OffsetAndMetadata(1)))
+                .all()
+                .get();
+        assertThat(openConditions(topic(out, "--partitions=2"))).containsExactly("stateless", "earliest", "any_order");
+        String[] ofConsumer = {out, "--partitions=2", "--confirm=plain:stateless,plain:earliest,plain:any_order"};
+        assertThat(topic(ofConsumer).exitCode()).isZero();
+
+        var compact =
+                List.of(new AlterConfigOp(new ConfigEntry("cleanup.policy", "compact"), AlterConfigOp.OpType.SET));
+        admin.incrementalAlterConfigs(Map.of(
+                        new ConfigResource(ConfigResource.Type.TOPIC, out), compact,
+                        new ConfigResource(ConfigResource.Type.TOPIC, in), compact))
+                .all()
+                .get();
+        await("the compaction").untilAsserted(() -> {
+            assertThat(topic(ofConsumer).exitCode()).isEqualTo(4);
+            assertThat(topic(confirmed).json().path("gaps").toString()).contains("is compacted");
+        });
+    }
+
+    @Test
+    void a_merge_that_has_stalled_gets_a_problem_that_names_the_smaller_input() throws Exception {
+        Case merge = TopicChanges.merge("stalled");
+        Trial trial = new Trial(merge, merge.raise(), "streams");
+        start(List.of(trial));
+        change(List.of(trial));
+
+        await("the cause").atMost(Duration.ofMinutes(5)).untilAsserted(() -> {
+            send("2", Stream.of(trial.topic()));
+            assertThat(problems(trial.id)).contains("no_progress", "waits for partition 1 of " + trial.id + "-other");
+        });
+
+        feed("2", List.of(trial), Trial::isConfirmed);
+        assertThat(trial.keysWith("2")).hasSizeLessThan(trial.keysWith("1").size());
+    }
+
+    private static List<String> openConditions(Reply reply) {
+        return reply.json().findValues("conditions").stream()
+                .flatMap(JsonNode::valueStream)
+                .filter(condition -> !condition.path("confirmed").asBoolean())
+                .map(condition -> condition.path("name").asText())
+                .toList();
     }
 
     @Test

@@ -4,6 +4,7 @@ import dev.topoxy.app.http.AdminRequest;
 import dev.topoxy.app.http.AdminResponse;
 import dev.topoxy.app.http.HttpException;
 import dev.topoxy.app.http.Route;
+import dev.topoxy.monitor.judge.impact.Confirmations;
 import dev.topoxy.monitor.judge.impact.TopicChange;
 import dev.topoxy.monitor.report.command.TopicReport;
 import java.util.Optional;
@@ -21,13 +22,23 @@ record TopicApi(ClusterLookup clusters) {
     private TopicUsers topic(AdminRequest request) {
         String topic = request.argument("topic");
         Optional<TopicChange> change = change(request, topic);
+        Confirmations confirmed =
+                request.parameter("confirm").map(TopicApi::confirmations).orElse(Confirmations.NONE);
         TopicReport report = new TopicReport(clusters.applications(request), topic);
         int partitions = report.partitions().orElse(0);
         if (change.orElse(null) instanceof TopicChange.AddPartitions add && add.count() <= partitions) {
             throw HttpException.badRequest(add.count() + " partitions are not more than the " + partitions
                     + " that the topic has. Kafka can only add partitions; to get fewer, a tool deletes the topic.");
         }
-        return TopicUsers.of(topic, report, change);
+        return TopicUsers.of(topic, report, change, confirmed);
+    }
+
+    private static Confirmations confirmations(String text) {
+        try {
+            return Confirmations.parse(text);
+        } catch (IllegalArgumentException e) {
+            throw HttpException.badRequest("The parameter confirm is invalid: " + e.getMessage() + ".");
+        }
     }
 
     private static Optional<TopicChange> change(AdminRequest request, String topic) {

@@ -7,6 +7,7 @@ import dev.topoxy.app.api.TopicUsers;
 import dev.topoxy.app.json.JsonRecords;
 import dev.topoxy.core.log.LogText;
 import dev.topoxy.filters.support.HumanReadable;
+import dev.topoxy.monitor.judge.impact.Confirmations;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -22,6 +23,7 @@ final class TopicCommand extends Command {
     private static final List<String> FORMATS = List.of("text", "json");
     private static final String PARTITIONS = "partitions";
     private static final String DELETE = "delete";
+    private static final String CONFIRM = "confirm";
 
     /** The exit code if the change would break an application. */
     private static final int BREAKS = 4;
@@ -36,6 +38,8 @@ final class TopicCommand extends Command {
                 .addOption(AdminClient.clusterOption())
                 .addOption(CommandArguments.topic())
                 .addOption(CommandArguments.value(PARTITIONS, "N", "Check an increase to N partitions."))
+                .addOption(CommandArguments.value(
+                        CONFIRM, "LIST", "The conditions that hold, each as APPLICATION:CONDITION."))
                 .addOption(CommandArguments.flag(DELETE, "Check the deletion of the topic."))
                 .addOption(CommandArguments.choice("format", "FORMAT", FORMATS));
     }
@@ -48,7 +52,7 @@ final class TopicCommand extends Command {
     @Override
     String notes() {
         return AdminClient.TOKEN_NOTE + """
-            Example: topoxy topic orders --partitions 12
+            Example: topoxy topic orders --partitions 12 --confirm billing:earliest,archive:earliest
             Exit codes: 0 safe, or no change given, 1 cannot tell, 2 invalid options, 4 an application would break.
             """;
     }
@@ -82,6 +86,9 @@ final class TopicCommand extends Command {
     private static String query(CommandLine options) throws CommandException {
         String partitions = options.getOptionValue(PARTITIONS);
         if (partitions == null) {
+            if (options.hasOption(CONFIRM)) {
+                throw CommandException.usage("--confirm needs --partitions");
+            }
             return options.hasOption(DELETE) ? "?ifDeleted=true" : "";
         }
         if (options.hasOption(DELETE)) {
@@ -91,7 +98,13 @@ final class TopicCommand extends Command {
             throw CommandException.usage(
                     "--partitions " + partitions + " is invalid: use the new number of partitions");
         }
-        return "?ifPartitions=" + partitions;
+        String confirmed = options.getOptionValue(CONFIRM, "");
+        try {
+            Confirmations.parse(confirmed);
+        } catch (IllegalArgumentException e) {
+            throw CommandException.usage("--confirm is invalid: " + e.getMessage());
+        }
+        return "?ifPartitions=" + partitions + (confirmed.isEmpty() ? "" : "&confirm=" + AdminClient.encode(confirmed));
     }
 
     private static String text(TopicUsers users) {
@@ -110,23 +123,36 @@ final class TopicCommand extends Command {
         }
         TopicUsers.Change change = users.change();
         if (change != null) {
-            text.add("");
-            text.add(
-                    switch (change.result()) {
-                        case SAFE -> "The change is safe for the applications that Topoxy can see";
-                        case BREAKS -> "The change would break applications";
-                        case UNKNOWN -> "Topoxy cannot tell whether the change is safe";
-                    });
-            for (TopicUsers.Impact impact : change.impacts()) {
-                text.addWithoutPrompt(
-                        INDENT + LogText.escapeName(impact.application()) + ": " + words(impact.outcome()));
-                text.paragraph(INDENT + INDENT, impact.reason());
-            }
+            add(change, text);
         }
         text.add("");
         text.add("What may be missing");
         Stream.concat(users.gaps().stream(), users.limits().stream()).forEach(each -> text.paragraph(INDENT, each));
         return text.toString();
+    }
+
+    private static void add(TopicUsers.Change change, PlainText text) {
+        text.add("");
+        text.add(
+                switch (change.result()) {
+                    case SAFE -> "The change is safe for the applications that Topoxy can see";
+                    case BREAKS -> "The change would break applications";
+                    case UNKNOWN -> "Topoxy cannot tell whether the change is safe";
+                });
+        for (TopicUsers.Impact impact : change.impacts()) {
+            text.addWithoutPrompt(INDENT + LogText.escapeName(impact.application()) + ": " + words(impact.outcome()));
+            text.paragraph(INDENT + INDENT, impact.reason());
+            for (TopicUsers.Condition each : impact.conditions()) {
+                text.paragraph(
+                        INDENT + INDENT,
+                        (each.confirmed() ? "Confirmed " : "Condition ") + each.name() + ": " + each.statement());
+            }
+        }
+        if (!change.impacts().stream()
+                .flatMap(each -> each.conditions().stream())
+                .allMatch(TopicUsers.Condition::confirmed)) {
+            text.add(INDENT + "Topoxy cannot see these conditions. If one holds, add --confirm APPLICATION:CONDITION.");
+        }
     }
 
     private static String words(Enum<?> value) {

@@ -45,9 +45,11 @@ function Change({path, subject}) {
   }
   return change === undefined ? html`<${NotLoaded} what="answer" source=${source} />` : html`
     <p class="topic-result" role="status"><b>${RESULTS[change.result](subject)}</b></p>
-    ${change.impacts.map(({application, outcome, reason}) => html`
+    ${change.impacts.map(({application, outcome, reason, conditions = []}) => html`
       <p class="reason ${TONES[outcome] ?? 'critical'}"><b><${Name} of=${application} length=${60} />: ${words(outcome)}.</b>
-        ${' '}<${Sentence} text=${reason} /></p>`)}`;
+        ${' '}<${Sentence} text=${reason} /></p>
+      ${conditions.map(({name, statement}) => html`
+        <p class="topic-gap">Condition <code>${name}</code>: <${Sentence} text=${statement} /></p>`)}`)}`;
 }
 
 /** Who uses a topic, and what more partitions or its deletion would break. It only asks, and changes nothing. */

@@ -85,13 +85,21 @@ class TopicCommandTest extends AbstractApiTest {
 
     @Test
     void only_one_valid_change_can_be_checked() throws Exception {
-        for (String options : List.of("--delete --partitions 3", "--partitions 0", "--partitions many")) {
+        for (String options : List.of(
+                "--delete --partitions 3",
+                "--partitions 0",
+                "--partitions many",
+                "--delete --confirm shop:earliest",
+                "--partitions 3 --confirm shop:all")) {
             assertThatThrownBy(() -> topic("in", options.split(" ", -1)))
                     .isInstanceOfSatisfying(
                             CommandException.class,
                             e -> assertThat(e.isUsageError()).isTrue());
         }
         assertThat(get("/api/v1/clusters/main/topics/in?ifDeleted=no").statusCode())
+                .isEqualTo(400);
+        assertThat(get("/api/v1/clusters/main/topics/in?ifPartitions=3&confirm=all")
+                        .statusCode())
                 .isEqualTo(400);
     }
 

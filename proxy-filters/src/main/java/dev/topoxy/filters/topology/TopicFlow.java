@@ -3,12 +3,12 @@ package dev.topoxy.filters.topology;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Collections;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Function;
@@ -18,7 +18,6 @@ import java.util.stream.Stream;
 import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription;
 import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription.Node;
 import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription.Processor;
-import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription.Source;
 
 /**
  * A topology without its nodes: the topics and state stores of each subtopology. Kafka Streams derives the number of
@@ -39,13 +38,19 @@ public record TopicFlow(List<Subtopology> subtopologies, List<String> globalTopi
             "(?!KSTREAM-REPARTITION-)(?:KSTREAM|KTABLE|COGROUPKSTREAM)-[A-Z-]+\\d{10}.*|.*-(?:left|right)-repartition|.*-topic");
 
     private static final Pattern JOIN_NODE = Pattern.compile(
-            "KSTREAM-(?:JOIN|LEFTJOIN|JOINTHIS|JOINOTHER|OUTERTHIS|OUTEROTHER)-\\d{10}|KTABLE-JOIN(?:THIS|OTHER)-\\d{10}");
+            "(?:KSTREAM-(?:JOIN|LEFTJOIN|JOINTHIS|JOINOTHER|OUTERTHIS|OUTEROTHER)|KTABLE-JOIN(?:THIS|OTHER)"
+                    + "|KTABLE-FK-JOIN-SUBSCRIPTION-(?:RESPONSE-RESOLVER-)?PROCESSOR)-\\d{10}");
+
+    /** The generated names of the operators that only use a store if they fill it or join with it. */
+    private static final Pattern DSL_OPERATOR =
+            Pattern.compile("(?:KSTREAM|KTABLE)-(?!PROCESS|TRANSFORM|FLATTRANSFORM)[A-Z-]+\\d{10}");
 
     /**
      * The topics and local state stores of one subtopology.
      *
      * @param statefulSources the source topics whose records reach a processor with a state store
-     * @param isJoin whether it reads exactly two topics, and a generated name shows that the DSL joins them
+     * @param joins the groups of source topics of which generated names show that the DSL joins them
+     * @param mayBeJoined the source topics that an operator with any name may join, also with themselves
      */
     public record Subtopology(
             String id,
@@ -53,7 +58,9 @@ public record TopicFlow(List<Subtopology> subtopologies, List<String> globalTopi
             List<String> statefulSources,
             List<String> sinks,
             List<String> stores,
-            boolean isJoin) {}
+            List<List<String>> joins,
+            List<String> mayBeJoined,
+            boolean hasCogroup) {}
 
     public static TopicFlow of(String applicationId, StreamsGroupTopologyDescription description) {
         Set<String> globalStores = new HashSet<>();
@@ -87,15 +94,21 @@ public record TopicFlow(List<Subtopology> subtopologies, List<String> globalTopi
         }
         return new TopicFlow(
                 topology.subtopologies().stream()
-                        .map(each -> new Subtopology(
-                                each.id(),
-                                Stream.concat(each.sourceTopics().stream(), each.repartitionSources().stream())
-                                        .sorted()
-                                        .toList(),
-                                List.of(),
-                                sinks.getOrDefault(each.id(), List.of()),
-                                stores.getOrDefault(each.id(), List.of()),
-                                false))
+                        .map(each -> {
+                            List<String> sources = Stream.concat(
+                                            each.sourceTopics().stream(), each.repartitionSources().stream())
+                                    .sorted()
+                                    .toList();
+                            return new Subtopology(
+                                    each.id(),
+                                    sources,
+                                    List.of(),
+                                    sinks.getOrDefault(each.id(), List.of()),
+                                    stores.getOrDefault(each.id(), List.of()),
+                                    List.of(),
+                                    sources.size() > 1 ? sources : List.of(),
+                                    false);
+                        })
                         .toList(),
                 topology.globalTopics(),
                 implicit(applicationId, topology.repartitionTopics(), Set.copyOf(topology.stores(applicationId))));
@@ -124,11 +137,10 @@ public record TopicFlow(List<Subtopology> subtopologies, List<String> globalTopi
         return subtopologies.stream().anyMatch(each -> each.sources.contains(PATTERN));
     }
 
-    /** The nodes of one subtopology, with their neighbors by name. */
+    /** The nodes of one subtopology, with their predecessors by name. */
     private static final class Nodes {
         private final Collection<Node> nodes;
         private final Set<String> globalStores;
-        private final Map<String, List<Node>> successors = new HashMap<>();
         private final Map<String, List<Node>> predecessors = new HashMap<>();
 
         Nodes(Collection<Node> nodes, Set<String> globalStores) {
@@ -140,7 +152,6 @@ public record TopicFlow(List<Subtopology> subtopologies, List<String> globalTopi
                 for (String name : node.successors()) {
                     Node next = byName.get(name);
                     if (next != null) {
-                        add(successors, node.name(), next);
                         add(predecessors, name, node);
                     }
                 }
@@ -152,27 +163,67 @@ public record TopicFlow(List<Subtopology> subtopologies, List<String> globalTopi
                     .filter(node -> stores(node).findAny().isPresent())
                     .toList();
             List<String> sources = names(nodes, Nodes::sourceTopics);
-            List<Node> sourceNodes =
-                    nodes.stream().filter(Source.class::isInstance).toList();
-            boolean isJoin = sources.size() == 2
-                    && sourceNodes.size() == 2
-                    && (joins(sourceNodes.get(0), sourceNodes.get(1)) || joins(sourceNodes.get(1), sourceNodes.get(0)));
+            boolean hasCogroup = nodes.stream()
+                    .map(Node::name)
+                    .anyMatch(name -> name.startsWith("COGROUPKSTREAM-") || name.contains("-cogroup-"));
             return new Subtopology(
                     id,
                     sources,
                     names(reach(stateful, predecessors), Nodes::sourceTopics),
                     names(nodes, node -> TopologyNames.sinkTopicOf(node).stream()),
                     names(stateful, this::stores),
-                    isJoin);
+                    hasCogroup ? List.of() : joins(stateful, sources.size()),
+                    names(reach(hasCogroup ? stateful : sharingStores(stateful), predecessors), Nodes::sourceTopics),
+                    hasCogroup);
         }
 
-        /** Returns whether the records of one source reach a join that looks into a store of the other source. */
-        private boolean joins(Node one, Node other) {
-            List<Node> joins = reach(List.of(one), successors).stream()
-                    .filter(node -> JOIN_NODE.matcher(node.name()).matches())
+        /** Each side of a join has a store that two processors use: one fills it, and the other looks into it. */
+        private List<Node> sharingStores(List<Node> stateful) {
+            Map<String, Long> users = stateful.stream()
+                    .flatMap(this::stores)
+                    .collect(Collectors.groupingBy(store -> store, Collectors.counting()));
+            return stateful.stream()
+                    .filter(node -> stores(node).anyMatch(store -> users.getOrDefault(store, 0L) > 1))
                     .toList();
-            return !Collections.disjoint(
-                    Set.copyOf(names(joins, this::stores)), names(reach(List.of(other), successors), this::stores));
+        }
+
+        /**
+         * Returns the groups of joined topics. A join combines the records that reach it with those that reach the stores
+         * that it looks into. Among more than two sources, a custom processor with such a store may belong to neither side.
+         */
+        private List<List<String>> joins(List<Node> stateful, int sources) {
+            Map<String, Node> joinOfStore = new HashMap<>();
+            stateful.stream()
+                    .filter(node -> JOIN_NODE.matcher(node.name()).matches())
+                    .forEach(join -> stores(join).forEach(store -> joinOfStore.putIfAbsent(store, join)));
+            Map<String, List<Node>> links = new HashMap<>();
+            List<Node> sides = new ArrayList<>();
+            for (Node node : stateful) {
+                if (sources == 2 || DSL_OPERATOR.matcher(node.name()).matches()) {
+                    stores(node).map(joinOfStore::get).filter(Objects::nonNull).forEach(join -> {
+                        link(links, join, node);
+                        sides.add(node);
+                    });
+                }
+            }
+            for (Node node : reach(sides, predecessors)) {
+                predecessors.getOrDefault(node.name(), List.of()).forEach(before -> link(links, before, node));
+            }
+            List<List<String>> joins = new ArrayList<>();
+            Set<String> seen = new HashSet<>();
+            for (Node side : sides) {
+                if (!seen.contains(side.name())) {
+                    Collection<Node> joined = reach(List.of(side), links);
+                    joined.forEach(node -> seen.add(node.name()));
+                    joins.add(names(joined, Nodes::sourceTopics));
+                }
+            }
+            return List.copyOf(joins);
+        }
+
+        private static void link(Map<String, List<Node>> links, Node one, Node other) {
+            add(links, one.name(), other);
+            add(links, other.name(), one);
         }
 
         private Stream<String> stores(Node node) {

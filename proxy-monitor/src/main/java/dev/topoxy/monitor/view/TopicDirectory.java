@@ -7,6 +7,7 @@ import dev.topoxy.filters.description.store.DescriptionVersion;
 import dev.topoxy.filters.topology.PartialTopology;
 import dev.topoxy.filters.topology.TopicFlow;
 import dev.topoxy.filters.topology.TopologyNames;
+import dev.topoxy.filters.topology.layout.DescribedTopology;
 import dev.topoxy.monitor.model.topic.ApplicationTopics;
 import dev.topoxy.monitor.model.topic.ApplicationTopics.Use;
 import dev.topoxy.monitor.model.topic.TopicCollector;
@@ -113,11 +114,13 @@ public final class TopicDirectory {
         return skipped.size();
     }
 
-    /** Returns how records flow through the topics of an application, if its topology is known. */
-    public Optional<TopicFlow> flowOf(String name) {
+    /** Returns what decides the tasks and internal topics of an application, if its topology is known. */
+    public Optional<DescribedTopology> describedTopologyOf(String name) {
         return description(name)
-                .map(TopologySummary::flow)
-                .or(() -> partialTopology(name).map(topology -> TopicFlow.of(name, topology)));
+                .map(summary -> new DescribedTopology(name, summary.flow(), Set.copyOf(summary.internal()), true))
+                .or(() -> partialTopology(name)
+                        .map(topology -> new DescribedTopology(
+                                name, TopicFlow.of(name, topology), Set.copyOf(topology.repartitionTopics()), false)));
     }
 
     private TopicCollector topologyOf(String name) {

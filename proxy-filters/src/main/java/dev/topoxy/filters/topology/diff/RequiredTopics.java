@@ -2,25 +2,21 @@ package dev.topoxy.filters.topology.diff;
 
 import static dev.topoxy.filters.topology.diff.Consequence.name;
 
-import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.IntSummaryStatistics;
+import dev.topoxy.filters.topology.layout.Obstacle;
+import dev.topoxy.filters.topology.layout.TaskLayout;
+import dev.topoxy.filters.topology.layout.TopologyTopics;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData.CopartitionGroup;
+import org.apache.kafka.common.GroupType;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData.Subtopology;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData.TopicInfo;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData.Topology;
 
-/**
- * Finds topics that keep a new version from running. Kafka Streams stops if an input topic is missing, if an existing
- * internal topic has the wrong number of partitions, or if joined topics have different partition counts.
- */
+/** Words the obstacles in the {@link TaskLayout} of a new version as the consequences that a review reports. */
 public final class RequiredTopics {
 
     private final Topology joining;
@@ -56,103 +52,29 @@ public final class RequiredTopics {
 
     /** Returns the reasons why the new version cannot run. */
     public List<Consequence> blockers() {
-        List<Consequence> blockers = new ArrayList<>();
-        Map<String, Integer> needed = neededPartitions();
-        for (Subtopology subtopology : joining.subtopologies()) {
-            for (String topic : subtopology.sourceTopics()) {
-                if (partitions.getOrDefault(topic, 1) == 0) {
-                    blockers.add(ChangeRule.INPUT_MISSING.ofTopic(topic));
-                }
-            }
-            for (CopartitionGroup group : subtopology.copartitionGroups()) {
-                compareJoined(subtopology, group).ifPresent(blockers::add);
-            }
-            for (TopicInfo topic : subtopology.repartitionSourceTopics()) {
-                compare(topic.name(), needed).ifPresent(blockers::add);
-            }
-            for (TopicInfo topic : subtopology.stateChangelogTopics()) {
-                compare(topic.name(), needed).ifPresent(blockers::add);
-            }
-        }
-        return blockers;
+        return TaskLayout.of(TopologyTopics.of(joining), partitions, GroupType.STREAMS).obstacles().stream()
+                .flatMap(obstacle -> consequenceOf(obstacle).stream())
+                .distinct()
+                .toList();
     }
 
-    /**
-     * Checks that the source topics of a join have equal partition counts. Repartition topics need no check, because
-     * the broker gives them the count of the source topics.
-     */
-    private Optional<Consequence> compareJoined(Subtopology subtopology, CopartitionGroup group) {
-        List<String> inputs = subtopology.sourceTopics();
-        Map<String, Integer> joined = new TreeMap<>();
-        for (int index : group.sourceTopics()) {
-            // The client could send any index.
-            if (index >= 0 && index < inputs.size() && existing(inputs.get(index)) > 0) {
-                joined.put(inputs.get(index), existing(inputs.get(index)));
-            }
+    /** Tasks that wait for missing partitions are no blocker, because they do not wait if max.task.idle.ms is -1. */
+    private static Optional<Consequence> consequenceOf(Obstacle obstacle) {
+        if (obstacle instanceof Obstacle.MissingInput missing) {
+            return Optional.of(ChangeRule.INPUT_MISSING.ofTopic(missing.topic()));
         }
-        if (Set.copyOf(joined.values()).size() <= 1) {
-            return Optional.empty();
+        if (obstacle instanceof Obstacle.UnequalJoin join) {
+            String numbers = join.partitions().entrySet().stream()
+                    .map(topic -> name(topic.getKey()) + " has " + topic.getValue())
+                    .collect(Collectors.joining(", "));
+            return Optional.of(ChangeRule.JOINED_PARTITIONS_DIFFER
+                    .of(numbers)
+                    .withTopics(join.partitions().keySet()));
         }
-        String numbers = joined.entrySet().stream()
-                .map(topic -> name(topic.getKey()) + " has " + topic.getValue())
-                .collect(Collectors.joining(", "));
-        return Optional.of(ChangeRule.JOINED_PARTITIONS_DIFFER.of(numbers).withTopics(joined.keySet()));
-    }
-
-    private Optional<Consequence> compare(String topic, Map<String, Integer> neededPartitions) {
-        int existing = existing(topic);
-        int needed = neededPartitions.getOrDefault(topic, 0);
-        if (existing <= 0 || needed <= 0 || existing == needed) {
-            return Optional.empty();
+        if (obstacle instanceof Obstacle.WrongSize wrong) {
+            return Optional.of(ChangeRule.INTERNAL_PARTITIONS_DIFFER.ofTopic(
+                    wrong.topic(), wrong.needed().toString(), String.valueOf(wrong.partitions())));
         }
-        return Optional.of(
-                ChangeRule.INTERNAL_PARTITIONS_DIFFER.ofTopic(topic, String.valueOf(needed), String.valueOf(existing)));
-    }
-
-    /** Returns the number of partitions of a topic, or 0 if it does not exist or the number is unknown. */
-    private int existing(String topic) {
-        return partitions.getOrDefault(topic, 0);
-    }
-
-    /**
-     * Returns the partition counts that the broker requires for internal topics. A count is 0 if it cannot be
-     * predicted. That is the case for repartition topics before and after a join, because the broker aligns the
-     * partition counts of joined topics.
-     */
-    private Map<String, Integer> neededPartitions() {
-        Map<String, Integer> needed = new HashMap<>();
-        for (Subtopology reader : joining.subtopologies()) {
-            for (TopicInfo topic : reader.repartitionSourceTopics()) {
-                if (topic.partitions() > 0 || !reader.copartitionGroups().isEmpty()) {
-                    needed.put(topic.name(), topic.partitions());
-                }
-            }
-        }
-        for (Subtopology writer : joining.subtopologies()) {
-            // If a subtopology has several inputs, the broker ignores those repartition topics whose partition counts
-            // it has not derived yet, so the result cannot be predicted.
-            boolean isCertain = writer.copartitionGroups().isEmpty()
-                    && (writer.repartitionSourceTopics().isEmpty()
-                            || inputs(writer).count() == 1);
-            int derived = isCertain ? largestInput(writer, needed) : 0;
-            writer.repartitionSinkTopics().forEach(topic -> needed.putIfAbsent(topic, derived));
-        }
-        for (Subtopology subtopology : joining.subtopologies()) {
-            int derived = largestInput(subtopology, needed);
-            subtopology.stateChangelogTopics().forEach(topic -> needed.put(topic.name(), derived));
-        }
-        return needed;
-    }
-
-    /**
-     * Returns the largest number of partitions of the topics that a subtopology reads, or 0 if one of them is unknown.
-     *
-     * @param needed the partition counts of repartition topics that do not exist yet
-     */
-    private int largestInput(Subtopology subtopology, Map<String, Integer> needed) {
-        IntSummaryStatistics inputs = inputs(subtopology)
-                .mapToInt(topic -> existing(topic) > 0 ? existing(topic) : needed.getOrDefault(topic, 0))
-                .summaryStatistics();
-        return inputs.getMin() > 0 && subtopology.sourceTopicRegex().isEmpty() ? inputs.getMax() : 0;
+        return Optional.empty();
     }
 }

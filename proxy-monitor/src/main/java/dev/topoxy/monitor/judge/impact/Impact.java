@@ -1,14 +1,17 @@
 package dev.topoxy.monitor.judge.impact;
 
 import java.util.Comparator;
-import java.util.stream.Stream;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * What a change of a topic would do to one application.
  *
  * @param reason sentences for the user, which may contain names from clients
+ * @param conditions what must hold for the application to be fine. Empty if it would not be fine even then.
  */
-public record Impact(Outcome outcome, String reason) {
+public record Impact(Outcome outcome, String reason, List<Condition> conditions) {
 
     /** The outcomes, worst first. */
     public enum Outcome {
@@ -23,12 +26,36 @@ public record Impact(Outcome outcome, String reason) {
         }
 
         Impact because(String reason) {
-            return new Impact(this, reason);
+            return new Impact(this, reason, List.of());
         }
     }
 
-    /** Returns the first of the worst impacts. There must be at least one. */
-    static Impact worst(Stream<Impact> impacts) {
-        return impacts.min(Comparator.comparing(Impact::outcome)).orElseThrow();
+    /** Returns the first of the worst impacts. If all are fine, it has the conditions of all. There must be at least one. */
+    static Impact worst(List<Impact> impacts) {
+        Impact worst =
+                impacts.stream().min(Comparator.comparing(Impact::outcome)).orElseThrow();
+        return worst.provided(impacts.stream()
+                .flatMap(each -> each.conditions.stream())
+                .distinct()
+                .toList());
+    }
+
+    /** Returns this impact with other conditions, unless the application is not fine anyway. */
+    Impact provided(List<Condition> all) {
+        return outcome == Outcome.FINE ? new Impact(outcome, reason, all) : this;
+    }
+
+    /** Returns what is left of this impact if only some of its conditions are confirmed. */
+    Impact given(Set<Condition.Name> confirmed) {
+        List<Impact> open = conditions.stream()
+                .filter(condition -> !confirmed.contains(condition.name()))
+                .map(Condition::otherwise)
+                .toList();
+        return open.isEmpty()
+                ? this
+                : new Impact(
+                        worst(open).outcome,
+                        open.stream().map(Impact::reason).collect(Collectors.joining(" ")),
+                        conditions);
     }
 }

@@ -7,13 +7,23 @@ import static dev.topoxy.monitor.judge.impact.Impact.Outcome.UNKNOWN;
 import static dev.topoxy.monitor.judge.impact.Impact.Outcome.WRONG_RESULTS;
 
 import dev.topoxy.filters.topology.InternalTopics;
+import dev.topoxy.monitor.model.topic.ApplicationTopics.Role;
 import dev.topoxy.monitor.model.topic.ApplicationTopics.Source;
 import dev.topoxy.monitor.model.topic.ApplicationTopics.Use;
-import dev.topoxy.monitor.observe.query.BrokerQueries.Answers;
+import java.util.Map;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /** A change of a topic that somebody plans. An application is only called fine if its topology proves that. */
 public sealed interface TopicChange {
+
+    /**
+     * What the brokers say about the topics.
+     *
+     * @param partitions as {@link dev.topoxy.filters.topology.layout.TaskLayout#of} expects them
+     * @param hasCompactedRecords whether the topic that changes is compacted, and has been written
+     */
+    record BrokerFacts(Map<String, Integer> partitions, boolean hasCompactedRecords) {}
 
     String topic();
 
@@ -21,22 +31,23 @@ public sealed interface TopicChange {
     Stream<String> needsPartitionsOf(TopicUser user);
 
     /** Returns what the change does to one use that is more than a guess. */
-    Impact impactOn(Use use, TopicUser user, Answers<String, Integer> partitions);
+    Impact impactOn(Use use, TopicUser user, BrokerFacts facts);
 
     /** Returns the worst that the change does to any of an application's uses of the topic. */
-    default Impact impactOn(TopicUser user, Answers<String, Integer> partitions) {
+    default Impact impactOn(TopicUser user, BrokerFacts facts, Set<Condition.Name> confirmed) {
         Impact worst = Impact.worst(user.topics().usesOf(topic()).stream()
                 .map(use -> use.source() == Source.GUESSED
                         ? UNKNOWN.because("Only a name links it to the topic. Look for the topic in its code.")
-                        : impactOn(use, user, partitions)));
+                        : impactOn(use, user, facts))
+                .toList());
         return worst.outcome() == FINE && user.isChanging()
                 ? UNKNOWN.because("Another version may run or wait to run, and use the topic differently.")
-                : worst;
+                : worst.given(confirmed);
     }
 
     /** Returns the impact on a group that has offsets in the topic, or once used it as an internal topic. */
     private static Impact ofFormerUse(TopicUser user, String reasonIfUnused) {
-        return user.flow().filter(flow -> !flow.hasPattern()).isPresent()
+        return user.topology().filter(known -> !known.flow().hasPattern()).isPresent()
                         && !user.runningTasks().isEmpty()
                 ? FINE.because(reasonIfUnused)
                 : UNKNOWN.because("It has used the topic, and no running topology shows whether it still does.");
@@ -44,6 +55,10 @@ public sealed interface TopicChange {
 
     /** Raises the number of partitions to {@code count}. */
     record AddPartitions(String topic, int count) implements TopicChange {
+
+        /** What the change does to a compacted topic, whoever writes it. */
+        public static final String COMPACTED = "The topic is compacted. A key that moves keeps its old value in its old"
+                + " partition for good, and a reader from the beginning may take that value for the latest.";
 
         @Override
         public Stream<String> needsPartitionsOf(TopicUser user) {
@@ -53,24 +68,29 @@ public sealed interface TopicChange {
         }
 
         @Override
-        public Impact impactOn(Use use, TopicUser user, Answers<String, Integer> partitions) {
+        public Impact impactOn(Use use, TopicUser user, BrokerFacts facts) {
             return switch (use.role()) {
                 case INPUT, PATTERN_INPUT ->
-                    user.flow()
-                            .map(flow -> new InputGrowth(user, flow, partitions, this).impact())
-                            .orElse(UNKNOWN.because("Topoxy does not know what it does with the records. Keys move to"
-                                    + " other partitions, which is wrong for a consumer with state for each key."));
+                    user.topology()
+                            .map(known -> new InputGrowth(user, known, facts.partitions(), this).impact())
+                            .orElseGet(new NewPartitions(user)::onUnknownCode);
                 case GLOBAL_INPUT ->
                     WRONG_RESULTS.because("Its global store misses the records in the new partitions until it restarts."
                             + " A restore may then let an old value replace a new one.");
                 case TABLE_INPUT ->
                     WRONG_RESULTS.because("Keys move to other tasks, away from their rows in a table that is restored"
                             + " from this topic.");
-                case OUTPUT -> FINE.because("It only writes the topic. Its keys move to other partitions.");
+                case OUTPUT ->
+                    facts.hasCompactedRecords()
+                            ? WRONG_RESULTS.because(COMPACTED)
+                            : FINE.because("It only writes the topic. Its keys move to other partitions.");
                 case REPARTITION, CHANGELOG ->
                     STOPS.because("Kafka Streams rejects an internal topic with another number of partitions than it"
                             + " expects, at the latest in the next rebalance.");
-                case LEFTOVER, OFFSETS -> ofFormerUse(user, "The running version does not use the topic.");
+                case LEFTOVER, OFFSETS ->
+                    user.topology().isEmpty() && use.role() == Role.OFFSETS
+                            ? new NewPartitions(user).onUnknownCode()
+                            : ofFormerUse(user, "The running version does not use the topic.");
             };
         }
     }
@@ -84,11 +104,11 @@ public sealed interface TopicChange {
         }
 
         @Override
-        public Impact impactOn(Use use, TopicUser user, Answers<String, Integer> partitions) {
+        public Impact impactOn(Use use, TopicUser user, BrokerFacts facts) {
             return switch (use.role()) {
                 case INPUT ->
                     STOPS.because(
-                            user.flow().isEmpty()
+                            user.topology().isEmpty()
                                     ? "It reads the topic, and gets no more records from it."
                                     : "Kafka Streams does not run while an input topic is missing."
                                             + (user.topics().isDescribed() ? "" : " A pattern would be an exception."));

@@ -1,35 +1,46 @@
 package dev.topoxy.monitor.judge.impact;
 
-import dev.topoxy.filters.group.Tasks;
-import dev.topoxy.filters.topology.TopicFlow;
-import dev.topoxy.monitor.model.application.Application;
+import dev.topoxy.filters.topology.layout.DescribedTopology;
+import dev.topoxy.monitor.model.offset.GroupOffsets;
 import dev.topoxy.monitor.model.topic.ApplicationTopics;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Collectors;
+import java.util.OptionalLong;
+import org.apache.kafka.common.GroupType;
 
 /**
  * An application or other group that uses a topic, with the facts that decide what a change of the topic does to it.
  *
- * @param flow empty if the topology is unknown, as for plain consumers
+ * @param topology empty if it is unknown, as for plain consumers
  * @param runningTasks the number of tasks that run, by the id of their subtopology
- * @param isClassic whether it is known to use the classic protocol
- * @param isChanging whether another version than that of {@code flow} may run, or waits to run
+ * @param protocols the group protocols that a Streams application may have: one, unless it is unknown
+ * @param backlog the records of the topic that wait; 0 if the group keeps up, and empty if that is unknown
+ * @param isChanging whether another version than that of {@code topology} may run, or waits to run
  */
 public record TopicUser(
         ApplicationTopics topics,
-        Optional<TopicFlow> flow,
+        Optional<DescribedTopology> topology,
         Map<String, Integer> runningTasks,
-        boolean isClassic,
+        List<GroupType> protocols,
+        OptionalLong backlog,
         boolean isChanging) {
 
-    /** Counts the active tasks of the live members, by the id of their subtopology. */
-    public static Map<String, Integer> runningTasks(Application application) {
-        return application.membership().members().stream()
-                .filter(member -> application.stateOf(member).isAlive())
-                .flatMap(member -> member.active().stream())
-                .distinct()
-                .collect(Collectors.toMap(Tasks::subtopology, task -> 1, Integer::sum));
+    /**
+     * Returns the backlog in one topic. Processed records count as lag until the next commit, so a lag is only a backlog
+     * if records are overdue, or if a burst has brought more than the group processes until they would be.
+     */
+    public static OptionalLong backlog(GroupOffsets all, String topic) {
+        GroupOffsets offsets = all.only(each -> each.topic().equals(topic));
+        if (offsets.partitions().isEmpty() || offsets.lag().isEmpty() || offsets.isLagEstimated()) {
+            return OptionalLong.empty();
+        }
+        double usual = offsets.consumedPerSecond().orElse(0)
+                * 2
+                * offsets.commitInterval().toSeconds();
+        boolean keepsUp =
+                offsets.overdue().equals(OptionalLong.of(0)) && offsets.lag().getAsLong() <= usual;
+        return keepsUp ? OptionalLong.of(0) : offsets.lag();
     }
 
     public String name() {

@@ -37,6 +37,7 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.DoubleSummaryStatistics;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.OptionalLong;
@@ -221,6 +222,15 @@ public record Application(
                 .flatMap(removal -> removal.interruptions().stream())
                 .anyMatch(interruption -> interruption.from().isBefore(at));
         return membership.protocol().equals(Optional.of(Protocol.CLASSIC)) && (isSilent || wasSilent);
+    }
+
+    /** Counts the active tasks of the live members, by the id of their subtopology. */
+    public Map<String, Integer> runningTasks() {
+        return membership.members().stream()
+                .filter(member -> stateOf(member).isAlive())
+                .flatMap(member -> member.active().stream())
+                .distinct()
+                .collect(Collectors.toMap(Tasks::subtopology, task -> 1, Integer::sum));
     }
 
     /** Returns the topology as the traffic has shown it, or else as the brokers describe it. */

@@ -3,11 +3,13 @@ package dev.topoxy.monitor.observe.query;
 import dev.topoxy.monitor.observe.query.BrokerQueries.Answers;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.apache.kafka.common.GroupType;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 
 /**
  * The read-only requests that Topoxy itself sends to the brokers about the settings and sizes of topics. The methods
@@ -26,6 +28,18 @@ public interface TopicQueries {
 
     /** Returns the number of partitions of each topic. Needs DESCRIBE on the topics. */
     Answers<String, Integer> partitionCounts(Set<String> topics);
+
+    /** Like {@link #partitionCounts}, with 0 for a topic that does not exist, and without the topics that failed. */
+    default Map<String, Integer> knownPartitionCounts(Set<String> topics) {
+        Answers<String, Integer> answers = partitionCounts(topics);
+        Map<String, Integer> counts = new HashMap<>(answers.values());
+        answers.errors().forEach((topic, error) -> {
+            if (error instanceof UnknownTopicOrPartitionException) {
+                counts.put(topic, 0);
+            }
+        });
+        return counts;
+    }
 
     /**
      * Returns the highest timestamp in each partition that has records. Needs DESCRIBE on the topics, and brokers from

@@ -6,7 +6,7 @@ import dev.topoxy.filters.group.Protocol;
 import dev.topoxy.filters.support.HumanReadable;
 import dev.topoxy.filters.support.LegalTopicNames;
 import dev.topoxy.filters.topology.InternalTopics;
-import dev.topoxy.filters.topology.TopicFlow;
+import dev.topoxy.monitor.judge.impact.Confirmations;
 import dev.topoxy.monitor.judge.impact.Impact;
 import dev.topoxy.monitor.judge.impact.TopicChange;
 import dev.topoxy.monitor.judge.impact.TopicUser;
@@ -18,7 +18,9 @@ import dev.topoxy.monitor.model.topic.ApplicationTopics.Role;
 import dev.topoxy.monitor.model.topic.ApplicationTopics.Source;
 import dev.topoxy.monitor.model.topic.ApplicationTopics.Use;
 import dev.topoxy.monitor.model.topic.BrokerTopic;
+import dev.topoxy.monitor.observe.group.Membership;
 import dev.topoxy.monitor.observe.query.BrokerQueries.Answers;
+import dev.topoxy.monitor.observe.query.LogSettings;
 import dev.topoxy.monitor.round.Verdict;
 import dev.topoxy.monitor.view.Applications;
 import dev.topoxy.monitor.view.Coverage;
@@ -29,11 +31,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.apache.kafka.common.GroupType;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Who uses one topic, what Topoxy cannot see of that, and what a change of the topic would do. The report adds what the
@@ -52,6 +57,7 @@ public final class TopicReport {
     private final String topic;
     private final BrokerTopic atBrokers;
     private final SortedMap<String, List<Use>> users = new TreeMap<>();
+    private @Nullable Answers<String, LogSettings> settings;
 
     /** Looks a topic up. Blocks while descriptions are read, and while the brokers respond. */
     public TopicReport(Applications applications, String topic) {
@@ -121,14 +127,15 @@ public final class TopicReport {
         return users.values().stream().flatMap(List::stream);
     }
 
-    /** Returns what no answer of this proxy includes, as sentences for the user. */
-    public List<String> limits() {
+    /** Returns what this proxy can never see, as far as it matters to the question, as sentences for the user. */
+    public List<String> limits(Optional<TopicChange> change) {
         List<String> limits = new ArrayList<>();
         if (!applications.isShared()) {
             limits.add(Coverage.OWN_CLIENTS + " Others only show by their committed offsets.");
         }
-        limits.add("Topoxy cannot see producers outside of applications, or consumers that commit no offsets, such as"
-                + " the global table of an application that bypasses it.");
+        boolean writersMatter = !(change.orElse(null) instanceof TopicChange.AddPartitions);
+        limits.add("Topoxy cannot see " + (writersMatter ? "producers outside of applications, or " : "")
+                + "consumers that commit no offsets, such as the global table of an application that bypasses it.");
         return limits;
     }
 
@@ -162,18 +169,38 @@ public final class TopicReport {
 
     /** Returns the {@link #gaps}, and the further reasons why a change cannot be called safe. */
     public List<String> gaps(TopicChange change) {
-        boolean mayHaveWriter = allUses().noneMatch(use -> isOrWasWriter(use.role()));
-        return change instanceof TopicChange.Delete && mayHaveWriter
-                ? Stream.concat(
-                                gaps().stream(),
-                                Stream.of("A writer only shows when it writes through Topoxy, or its topology names the"
-                                        + " topic. A dead-letter topic may have neither."))
-                        .toList()
-                : gaps();
+        List<String> gaps = new ArrayList<>(gaps());
+        if (change instanceof TopicChange.Delete) {
+            if (allUses().noneMatch(use -> isOrWasWriter(use.role()))) {
+                gaps.add(
+                        "A writer only shows when it writes through Topoxy, or its topology names the topic. A dead-letter"
+                                + " topic may have neither.");
+            }
+        } else if (hasCompactedRecords().isEmpty()) {
+            gaps.add("Topoxy cannot see whether the topic is compacted. Allow its user DESCRIBE_CONFIGS on the topic.");
+        } else if (hasCompactedRecords().get() && hasUnknownWriter()) {
+            gaps.add(TopicChange.AddPartitions.COMPACTED);
+        }
+        return gaps;
+    }
+
+    /** Returns empty if the brokers do not say. Blocks when it is first called. */
+    private Optional<Boolean> hasCompactedRecords() {
+        if (!atBrokers.isWritten()) {
+            return Optional.of(false);
+        }
+        if (settings == null) {
+            settings = applications
+                    .brokers()
+                    .map(brokers -> brokers.topics().settings(Set.of(topic)))
+                    .orElse(Answers.notAsked());
+        }
+        return Optional.ofNullable(settings.values().get(topic))
+                .map(known -> known.cleanup().compacts());
     }
 
     /** Returns what a change would do to each user of the topic, sorted by name. Blocks while the brokers respond. */
-    public SortedMap<String, Impact> impacts(TopicChange change) {
+    public SortedMap<String, Impact> impacts(TopicChange change, Confirmations confirmed) {
         SortedMap<String, Impact> impacts = new TreeMap<>();
         List<TopicUser> batch = new ArrayList<>();
         int topics = 0;
@@ -182,7 +209,7 @@ public final class TopicReport {
             batch.add(user);
             topics += user.topics().uses().size();
             if (topics >= TOPICS_PER_BATCH || name.equals(users.lastKey())) {
-                impacts.putAll(impacts(change, batch));
+                impacts.putAll(impacts(change, batch, confirmed));
                 batch.clear();
                 topics = 0;
             }
@@ -190,17 +217,23 @@ public final class TopicReport {
         return impacts;
     }
 
-    private Map<String, Impact> impacts(TopicChange change, List<TopicUser> batch) {
+    private Map<String, Impact> impacts(TopicChange change, List<TopicUser> batch, Confirmations confirmed) {
         Set<String> related = batch.stream()
                 .flatMap(change::needsPartitionsOf)
                 .filter(LegalTopicNames::isLegal)
                 .collect(Collectors.toSet());
-        Answers<String, Integer> counts = applications
+        Map<String, Integer> counts = applications
                 .brokers()
                 .filter(any -> partitions().isPresent() && !related.isEmpty())
-                .map(brokers -> brokers.topics().partitionCounts(related))
-                .orElse(Answers.notAsked());
-        return batch.stream().collect(Collectors.toMap(TopicUser::name, user -> change.impactOn(user, counts)));
+                .map(brokers -> brokers.topics().knownPartitionCounts(related))
+                .orElse(Map.of());
+        var facts = new TopicChange.BrokerFacts(
+                counts,
+                change instanceof TopicChange.AddPartitions
+                        && hasCompactedRecords().orElse(false));
+        return batch.stream()
+                .collect(Collectors.toMap(
+                        TopicUser::name, user -> change.impactOn(user, facts, confirmed.of(user.name()))));
     }
 
     private TopicUser user(String name) {
@@ -213,18 +246,29 @@ public final class TopicReport {
                         users.getOrDefault(name, List.of()),
                         known.stores())
                 : known;
-        Optional<TopicFlow> flow = directory.flowOf(name);
         Optional<Application> current =
                 applications.lastVerdict(name).filter(Verdict::isCurrent).map(Verdict::application);
-        Map<String, Integer> tasks = current.map(TopicUser::runningTasks).orElse(Map.of());
-        boolean isClassic =
-                current.filter(each -> each.membership().uses(Protocol.CLASSIC)).isPresent();
         boolean isChanging = groups.deployment(name).isPresent()
                 || groups.rejection(name).isPresent()
                 || groups.topologyState(name).mismatch().isPresent()
                 || !groups.topologyState(name).subscriptions().isEmpty()
                 || current.filter(this::mayHaveOutlivedItsPush).isPresent();
-        return new TopicUser(topics, flow, tasks, isClassic, isChanging);
+        return new TopicUser(
+                topics,
+                directory.describedTopologyOf(name),
+                current.map(Application::runningTasks).orElse(Map.of()),
+                protocols(current.map(Application::membership).orElse(Membership.NONE)),
+                current.map(each -> TopicUser.backlog(each.offsets(), topic)).orElse(OptionalLong.empty()),
+                isChanging);
+    }
+
+    private static List<GroupType> protocols(Membership membership) {
+        if (membership.uses(Protocol.CLASSIC)) {
+            return List.of(GroupType.CLASSIC);
+        }
+        return membership.uses(Protocol.STREAMS)
+                ? List.of(GroupType.STREAMS)
+                : List.of(GroupType.CLASSIC, GroupType.STREAMS);
     }
 
     /** Returns whether an application has a pushed description, but now runs where no proxy would get the next one. */

@@ -8,30 +8,35 @@ import dev.topoxy.filters.topology.InternalTopics;
 import dev.topoxy.filters.topology.PartialTopology;
 import dev.topoxy.filters.topology.TopicFlow;
 import dev.topoxy.filters.topology.TopologyNames;
+import dev.topoxy.filters.topology.layout.DescribedTopology;
+import dev.topoxy.monitor.judge.impact.Condition.Name;
 import dev.topoxy.monitor.judge.impact.Impact.Outcome;
 import dev.topoxy.monitor.model.application.Application;
 import dev.topoxy.monitor.model.topic.TopicCollector;
-import dev.topoxy.monitor.observe.query.BrokerQueries.Answers;
 import dev.topoxy.monitor.observe.traffic.TopicUse;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Properties;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
+import org.apache.kafka.common.GroupType;
 import org.apache.kafka.streams.StreamsBuilder;
 import org.apache.kafka.streams.StreamsConfig;
 import org.apache.kafka.streams.kstream.JoinWindows;
 import org.apache.kafka.streams.kstream.KStream;
 import org.apache.kafka.streams.kstream.KeyValueMapper;
 import org.apache.kafka.streams.kstream.Materialized;
+import org.apache.kafka.streams.kstream.Repartitioned;
 import org.apache.kafka.streams.kstream.SessionWindows;
 import org.apache.kafka.streams.kstream.Suppressed;
 import org.apache.kafka.streams.state.Stores;
@@ -40,16 +45,30 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Predicts for optimized topologies that Kafka Streams has built what it does if {@code in} grows from 4 to 8 partitions. */
+/**
+ * Predicts for optimized topologies that Kafka Streams has built what it does if {@code in} grows from 4 to 8 partitions.
+ * {@code TopicChangesIT} confirms predictions with real applications.
+ */
 class BuiltTopologiesTest {
 
+    private static final String SHUFFLED = "shop-shuffled-repartition";
     private static final Duration MINUTE = Duration.ofMinutes(1);
     private static final Instant NOW = Instant.parse("2030-01-01T00:00:00Z");
 
     /** The topics that the application reads through a pattern, with their partitions. */
     private final Map<String, Integer> matched = new HashMap<>();
 
+    /** The topics that do not have 4 partitions. The brokers do not show those with a negative number. */
+    private final Map<String, Integer> sizes = new HashMap<>();
+
     private final List<TopicUse.Use> earlier = new ArrayList<>();
+    private final Set<Name> confirmed = EnumSet.of(Name.EARLIEST);
+    private List<GroupType> protocols = List.of(GroupType.CLASSIC);
+    private OptionalLong backlog = OptionalLong.of(0);
+    private int runningTasks = 4;
+    private boolean isDescribed = true;
+    private boolean isChanging;
+    private boolean isCompacted;
 
     private static Named<Consumer<StreamsBuilder>> topology(String name, Consumer<StreamsBuilder> logic) {
         return Named.of(name, logic);
@@ -160,7 +179,160 @@ class BuiltTopologiesTest {
         assertThat(outcome).isEqualTo(Outcome.STOPS);
     }
 
+    private static void copy(StreamsBuilder builder) {
+        in(builder).to("out");
+    }
+
+    private static void merge(StreamsBuilder builder) {
+        in(builder).merge(builder.stream("other")).to("out");
+    }
+
+    private static void latestBehindRepartition(StreamsBuilder builder) {
+        in(builder)
+                .repartition(Repartitioned.<String, String>as("shuffled").withNumberOfPartitions(5))
+                .groupByKey()
+                .reduce((old, latest) -> latest, Materialized.as("latest"));
+    }
+
+    private void runWithFivePartitionsBehindRepartition() {
+        sizes.putAll(Map.of(SHUFFLED, 5, "shop-latest-changelog", 5));
+        confirmed.add(Name.LATE_RECORDS);
+    }
+
+    @Test
+    void a_reader_may_skip_the_first_records_of_new_partitions_until_the_user_confirms_that_it_does_not() {
+        assertThat(conditions(BuiltTopologiesTest::copy)).containsExactly(Name.EARLIEST);
+        assertThat(outcome(BuiltTopologiesTest::copy)).isEqualTo(Outcome.FINE);
+
+        confirmed.clear();
+
+        assertThat(outcome(BuiltTopologiesTest::copy)).isEqualTo(Outcome.UNKNOWN);
+    }
+
+    @Test
+    void merged_inputs_of_different_sizes_stall_with_the_streams_protocol_unless_tasks_never_idle() {
+        assertThat(outcome(BuiltTopologiesTest::merge)).isEqualTo(Outcome.FINE);
+
+        protocols = List.of(GroupType.CLASSIC, GroupType.STREAMS);
+        assertThat(outcome(BuiltTopologiesTest::merge)).isEqualTo(Outcome.UNKNOWN);
+
+        protocols = List.of(GroupType.STREAMS);
+        assertThat(outcome(BuiltTopologiesTest::merge)).isEqualTo(Outcome.STOPS);
+        assertThat(impact(BuiltTopologiesTest::merge).reason()).contains("stall", "other has 4 partitions for 8 tasks");
+
+        confirmed.add(Name.NO_IDLING);
+        assertThat(outcome(BuiltTopologiesTest::merge)).isEqualTo(Outcome.FINE);
+    }
+
+    @Test
+    void a_merged_input_may_grow_to_the_size_of_the_other() {
+        protocols = List.of(GroupType.STREAMS);
+        sizes.put("other", 8);
+
+        assertThat(outcome(BuiltTopologiesTest::merge)).isEqualTo(Outcome.FINE);
+    }
+
+    @Test
+    void a_windowed_join_may_drop_the_records_that_it_finds_late() {
+        Consumer<StreamsBuilder> join = builder -> in(builder)
+                .selectKey((key, value) -> value)
+                .join(builder.stream("other"), (one, other) -> one, JoinWindows.ofTimeDifferenceWithNoGrace(MINUTE));
+
+        assertThat(outcome(join)).isEqualTo(Outcome.UNKNOWN);
+        assertThat(impact(join).conditions()).last().asString().contains("LATE_RECORDS", "metadata.max.age.ms");
+
+        confirmed.add(Name.LATE_RECORDS);
+        assertThat(outcome(join)).isEqualTo(Outcome.FINE);
+    }
+
+    @Test
+    void new_partitions_overtake_a_backlog() {
+        runWithFivePartitionsBehindRepartition();
+        assertThat(outcome(BuiltTopologiesTest::latestBehindRepartition)).isEqualTo(Outcome.FINE);
+
+        backlog = OptionalLong.empty();
+        assertThat(outcome(BuiltTopologiesTest::latestBehindRepartition)).isEqualTo(Outcome.UNKNOWN);
+
+        backlog = OptionalLong.of(340);
+        assertThat(outcome(BuiltTopologiesTest::latestBehindRepartition)).isEqualTo(Outcome.UNKNOWN);
+        assertThat(impact(BuiltTopologiesTest::latestBehindRepartition).reason())
+                .contains("340 waiting records");
+
+        confirmed.add(Name.ANY_ORDER);
+        assertThat(outcome(BuiltTopologiesTest::latestBehindRepartition)).isEqualTo(Outcome.FINE);
+    }
+
+    @Test
+    void a_repartition_topic_with_the_size_of_its_input_may_or_may_not_be_fixed() {
+        confirmed.add(Name.LATE_RECORDS);
+        assertThat(outcome(BuiltTopologiesTest::latestBehindRepartition)).isEqualTo(Outcome.UNKNOWN);
+
+        confirmed.add(Name.FIXED_PARTITIONS);
+        assertThat(outcome(BuiltTopologiesTest::latestBehindRepartition)).isEqualTo(Outcome.FINE);
+    }
+
+    @Test
+    void a_different_size_proves_nothing_if_the_application_has_not_noticed_an_earlier_increase() {
+        runWithFivePartitionsBehindRepartition();
+        runningTasks = 2;
+
+        assertThat(conditions(BuiltTopologiesTest::latestBehindRepartition)).contains(Name.FIXED_PARTITIONS);
+    }
+
+    @Test
+    void a_join_does_not_protect_the_repartition_topics_after_it() {
+        confirmed.addAll(List.of(Name.values()));
+        protocols = List.of(GroupType.STREAMS);
+
+        Outcome outcome = outcome(builder -> in(builder)
+                .selectKey((key, value) -> value)
+                .join(builder.<String, String>table("other"), (value, other) -> other)
+                .groupBy((key, value) -> value)
+                .count());
+
+        assertThat(outcome).isEqualTo(Outcome.STOPS);
+    }
+
+    @Test
+    void no_confirmation_makes_up_for_a_hidden_topic_a_missing_description_or_a_waiting_version() {
+        runWithFivePartitionsBehindRepartition();
+        confirmed.addAll(List.of(Name.values()));
+        sizes.put(SHUFFLED, -1);
+        assertThat(outcome(BuiltTopologiesTest::latestBehindRepartition)).isEqualTo(Outcome.UNKNOWN);
+
+        isDescribed = false;
+        assertThat(outcome(BuiltTopologiesTest::copy)).isEqualTo(Outcome.UNKNOWN);
+
+        isDescribed = true;
+        isChanging = true;
+        assertThat(outcome(BuiltTopologiesTest::copy)).isEqualTo(Outcome.UNKNOWN);
+    }
+
+    @Test
+    void an_application_that_breaks_anyway_has_no_conditions() {
+        assertThat(conditions(builder -> in(builder).groupByKey().count())).isEmpty();
+    }
+
+    @Test
+    void a_compacted_output_keeps_old_values() {
+        Consumer<StreamsBuilder> writer = builder -> builder.stream("other").to("in");
+        assertThat(outcome(writer)).isEqualTo(Outcome.FINE);
+        assertThat(conditions(writer)).isEmpty();
+
+        isCompacted = true;
+
+        assertThat(outcome(writer)).isEqualTo(Outcome.WRONG_RESULTS);
+    }
+
+    private List<Name> conditions(Consumer<StreamsBuilder> logic) {
+        return impact(logic).conditions().stream().map(Condition::name).toList();
+    }
+
     private Outcome outcome(Consumer<StreamsBuilder> logic) {
+        return impact(logic).outcome();
+    }
+
+    private Impact impact(Consumer<StreamsBuilder> logic) {
         StreamsBuilder builder = new StreamsBuilder();
         logic.accept(builder);
         Properties optimized = new Properties();
@@ -172,27 +344,32 @@ class BuiltTopologiesTest {
                         .described(summary(client, flow))
                         .traffic(snapshot())
                         .collect(),
-                Optional.of(flow),
-                flow.subtopologies().stream().collect(Collectors.toMap(TopicFlow.Subtopology::id, any -> 4)),
-                true,
-                false);
+                Optional.of(new DescribedTopology(
+                        "shop",
+                        flow,
+                        Set.copyOf(InternalTopics.of(client.description()).all()),
+                        isDescribed)),
+                flow.subtopologies().stream().collect(Collectors.toMap(TopicFlow.Subtopology::id, any -> runningTasks)),
+                protocols,
+                backlog,
+                isChanging);
         TopicChange change = new TopicChange.AddPartitions("in", 8);
         List<String> changelogs = PartialTopology.of(client.joined()).changelogs();
-        Answers<String, Integer> partitions = new Answers<>(new HashMap<>(), new HashMap<>());
+        Map<String, Integer> partitions = new HashMap<>();
         change.needsPartitionsOf(user).forEach(topic -> {
-            if (InternalTopics.isChangelog("shop", topic) && !changelogs.contains(topic)) {
-                partitions.errors().put(topic, new UnknownTopicOrPartitionException());
-            } else {
-                partitions.values().put(topic, matched.getOrDefault(topic, 4));
-            }
+            boolean isMissing = InternalTopics.isChangelog("shop", topic) && !changelogs.contains(topic);
+            partitions.put(topic, isMissing ? 0 : matched.getOrDefault(topic, sizes.getOrDefault(topic, 4)));
         });
-        return change.impactOn(user, partitions).outcome();
+        partitions.values().removeIf(size -> size < 0);
+        return change.impactOn(user, new TopicChange.BrokerFacts(partitions, isCompacted), confirmed);
     }
 
     private static TopologySummary summary(ClientTopology client, TopicFlow flow) {
         InternalTopics internal = InternalTopics.of(client.description());
         List<String> reads = internal.excludeFrom(TopologyNames.allSourceTopics(client.description()));
-        return new TopologySummary("", 0, NOW, 1, 0, 0, reads, List.of(), List.copyOf(internal.all()), List.of(), flow);
+        List<String> writes = internal.excludeFrom(
+                TopologyNames.sinkTopics(client.description().subtopologies()));
+        return new TopologySummary("", 0, NOW, 1, 0, 0, reads, writes, List.copyOf(internal.all()), List.of(), flow);
     }
 
     private Application snapshot() {

@@ -1,0 +1,40 @@
+package dev.topoxy.monitor.judge.impact;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.topoxy.monitor.model.offset.PartitionOffsets;
+import dev.topoxy.monitor.model.offset.PartitionOffsets.Backlog;
+import dev.topoxy.monitor.model.offset.PartitionState;
+import dev.topoxy.monitor.testkit.Offsets;
+import dev.topoxy.monitor.testkit.PartitionBuilder;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.OptionalDouble;
+import org.apache.kafka.common.TopicPartition;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class TopicUserTest {
+
+    private final PartitionBuilder partition =
+            new PartitionBuilder(new TopicPartition("in", 0), PartitionState.CURRENT);
+
+    @ParameterizedTest
+    @CsvSource({"0, 0, 0, 0", "300, 0, 10, 0", "300, 1, 10, 300", "3400, 0, 10, 3400", "8, 0, 0, 8"})
+    void a_lag_is_a_backlog_unless_it_only_waits_for_the_next_commit(
+            long lag, long overdue, double rate, long backlog) {
+        PartitionOffsets offsets = partition
+                .backlog(Optional.of(new Backlog(0, lag, overdue, Duration.ZERO, Duration.ZERO, false)))
+                .consumedPerSecond(OptionalDouble.of(rate))
+                .build();
+
+        assertThat(TopicUser.backlog(Offsets.group(offsets), "in")).hasValue(backlog);
+    }
+
+    @Test
+    void without_offsets_the_backlog_is_unknown() {
+        assertThat(TopicUser.backlog(Offsets.group(partition.build()), "in")).isEmpty();
+        assertThat(TopicUser.backlog(Offsets.group(), "in")).isEmpty();
+    }
+}
