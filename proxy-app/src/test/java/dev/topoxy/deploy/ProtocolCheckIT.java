@@ -8,6 +8,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.topoxy.app.cli.Command;
 import dev.topoxy.app.cli.CommandException;
 import dev.topoxy.app.json.JsonRecords;
+import dev.topoxy.filters.testkit.UnevenTopologies;
+import dev.topoxy.testkit.ClusterSpec;
 import dev.topoxy.testkit.FreePorts;
 import dev.topoxy.testkit.KafkaArtifacts;
 import dev.topoxy.testkit.KafkaCluster;
@@ -21,7 +23,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import java.util.regex.Pattern;
+import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.serialization.Serdes;
 import org.apache.kafka.streams.Topology;
 import org.awaitility.Awaitility;
@@ -93,6 +97,64 @@ class ProtocolCheckIT {
             awaitAnswer(classic, "starts", "session_timeout");
         }
         assertStarts(fixed);
+    }
+
+    @Test
+    void topics_that_only_fit_the_classic_protocol_stop_or_stall() throws Exception {
+        KafkaCluster cluster = SharedBrokers.of(KafkaArtifacts.V4_3);
+        var merge =
+                uneven(cluster, "check-merge", UnevenTopologies::merge).withSetting("application.server", "pod-0:80");
+        var fixed = uneven(cluster, "check-fixed", UnevenTopologies::joinBesideFixedSize);
+        var views = uneven(cluster, "check-views-0", UnevenTopologies::pageViews);
+        try (ProxyProcess proxy = startProxy(cluster);
+                StreamsApp one = startClassic(proxy, merge);
+                StreamsApp two = startClassic(proxy, fixed);
+                StreamsApp three = startClassic(proxy, views)) {
+            publish(merge);
+            publish(fixed);
+            publish(views);
+
+            awaitAnswer(one, "stops", "stalled_tasks");
+            awaitAnswer(two, "stops", "partitions");
+            awaitAnswer(three, "stops", "partitions");
+            assertThat(run("check-protocol", "check-merge")).contains("check-merge: would stall", "KAFKA-20887");
+        }
+        // TopicChangesIT confirms the stall.
+        try (Admin brokers = cluster.admin()) {
+            List<String> ids = List.of(fixed.applicationId(), views.applicationId());
+            Awaitility.await()
+                    .atMost(Duration.ofSeconds(60))
+                    .until(() -> brokers.describeClassicGroups(ids).all().get().values().stream()
+                            .allMatch(group -> group.members().isEmpty()));
+        }
+        try (StreamsApp two = StreamsApp.startWithoutWaiting(fixed);
+                StreamsApp three = StreamsApp.startWithoutWaiting(views)) {
+            assertThat(awaitFailure(two)).contains("number of partitions");
+            assertThat(awaitFailure(three)).contains("number of partitions");
+        }
+    }
+
+    @Test
+    void a_broker_can_turn_the_protocol_off_although_the_cluster_has_the_feature() throws Exception {
+        KafkaCluster cluster = SharedBrokers.of(ClusterSpec.of(KafkaArtifacts.V4_3)
+                .withProperty("group.coordinator.rebalance.protocols", "classic,consumer"));
+        var plain = application(cluster, "check-off");
+        try (ProxyProcess proxy = startProxy(cluster);
+                StreamsApp classic = startClassic(proxy, plain)) {
+            publish(plain);
+            awaitAnswer(classic, "stops", "brokers");
+        }
+        try (StreamsApp switched = StreamsApp.startWithoutWaiting(asNewGroup(plain))) {
+            assertThat(awaitFailure(switched)).isNotEmpty();
+        }
+    }
+
+    private static StreamsApp.Setup uneven(KafkaCluster cluster, String id, Function<String, Topology> topology) {
+        cluster.createTopics(4, id + "-large");
+        cluster.createTopics(2, id + "-small");
+        return application(cluster, id)
+                .withSetting("default.dsl.store", "in_memory")
+                .withTopology(topics -> topology.apply(id));
     }
 
     private static StreamsApp.Setup application(KafkaCluster cluster, String id) {

@@ -51,7 +51,7 @@ final class CheckProtocolCommand extends Command {
     String notes() {
         return AdminClient.TOKEN_NOTE + """
             Example: topoxy check-protocol --format json
-            Exit codes: 0 nothing found that stops, 1 cannot tell, 2 invalid options, 4 an application would not start.
+            Exit codes: 0 nothing found that stops, 1 cannot tell, 2 invalid options, 4 an application would stop or stall.
             """;
     }
 
@@ -69,7 +69,7 @@ final class CheckProtocolCommand extends Command {
         Findings findings = new Findings(applications, List.copyOf(common));
         String output = json ? report.json(findings) : report.text(text(findings));
         if (applications.stream().anyMatch(each -> each.result() == Result.STOPS)) {
-            throw CommandException.rejection(STOPS, output, "an application would not start");
+            throw CommandException.rejection(STOPS, output, "an application would stop or stall");
         }
         if (applications.stream().anyMatch(each -> each.result() == Result.UNKNOWN)) {
             throw CommandException.rejection(
@@ -88,7 +88,7 @@ final class CheckProtocolCommand extends Command {
             text.addWithoutPrompt(LogText.escapeName(each.group())
                     + switch (each.result()) {
                         case STARTS -> ": nothing found that would stop it";
-                        case STOPS -> ": would not start";
+                        case STOPS -> stalls(each) ? ": would stall" : ": would not start";
                         case UNKNOWN -> ": cannot tell whether it would start";
                     });
             add(each.findings(), text);
@@ -97,6 +97,14 @@ final class CheckProtocolCommand extends Command {
         text.add("For all of them");
         add(findings.common, text);
         return text;
+    }
+
+    private static boolean stalls(Entry application) {
+        return application.findings().stream()
+                .filter(finding -> finding.effect() == SwitchFinding.Effect.STOPS)
+                .map(SwitchFinding::subject)
+                .toList()
+                .equals(List.of(SwitchFinding.Subject.STALLED_TASKS));
     }
 
     private static void add(List<SwitchFinding> findings, PlainText text) {

@@ -1,6 +1,6 @@
 package dev.topoxy.monitor.judge.protocol;
 
-/** One consequence of {@code group.protocol=streams}. The text says what to do, and has no text from clients. */
+/** One consequence of {@code group.protocol=streams}. The text says what to do, and may have names from clients. */
 public record SwitchFinding(Subject subject, Effect effect, String text) {
 
     /** What the finding is about. */
@@ -10,6 +10,10 @@ public record SwitchFinding(Subject subject, Effect effect, String text) {
         STATIC_MEMBERS(true),
         MEMBERS(true),
         TOPIC_PATTERNS(true),
+        INTERNAL_INPUTS(true),
+        PARTITIONS(true),
+        STALLED_TASKS(true),
+        INTERACTIVE_QUERIES(false),
         STANDBYS(false),
         WARM_UPS(false),
         SESSION_TIMEOUT(false),

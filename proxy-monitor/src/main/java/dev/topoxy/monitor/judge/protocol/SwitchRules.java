@@ -11,6 +11,8 @@ import dev.topoxy.filters.group.Member;
 import dev.topoxy.filters.support.HumanReadable;
 import dev.topoxy.filters.topology.TopicPatterns;
 import dev.topoxy.filters.topology.TopologyNames;
+import dev.topoxy.filters.topology.layout.Forecast;
+import dev.topoxy.filters.topology.layout.Obstacle;
 import dev.topoxy.monitor.judge.protocol.SwitchFinding.Effect;
 import dev.topoxy.monitor.judge.protocol.SwitchFinding.Subject;
 import dev.topoxy.monitor.observe.group.Membership;
@@ -19,12 +21,14 @@ import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription;
 
 /**
  * The differences between the two protocols, as of Kafka 4.4. Brokers reject what they do not support in
- * {@code GroupCoordinatorService}, and clients in {@code StreamsConfig} and {@code KafkaStreams}.
+ * {@code KafkaApis} and {@code GroupCoordinatorService}, and clients in {@code StreamsConfig} and {@code KafkaStreams}.
+ * What the group coordinator makes of the topics is left to a {@link Forecast}.
  *
  * @param features empty if the brokers have not responded
  */
@@ -37,19 +41,28 @@ public record SwitchRules(Optional<ClusterFeatures> features) {
 
     private static final Duration DEFAULT_SESSION_TIMEOUT = Duration.ofSeconds(45);
 
+    private static final String STAY = " Keep the classic protocol.";
+
+    private static final Set<String> TOPICS_OF_BROKERS =
+            Set.of("__consumer_offsets", "__transaction_state", "__share_group_state");
+
     /**
      * What is known of one classic application.
      *
      * @param whyMembersMayBeMissing empty if the membership has all members that run
      * @param description the published description of the version that runs
      * @param mayHaveState false if the application is known to have no changelog
+     * @param forecast what the switch does to its tasks; empty if its topology is unknown
+     * @param coordinatorHasProtocol empty if the group's coordinator has not said
      */
     public record Candidate(
             Membership membership,
             Optional<String> whyMembersMayBeMissing,
             Optional<StreamsGroupTopologyDescription> description,
             boolean mayHaveState,
-            TopologyChanges allowedChanges) {}
+            TopologyChanges allowedChanges,
+            Optional<Forecast> forecast,
+            Optional<Boolean> coordinatorHasProtocol) {}
 
     /** Returns what holds for every classic application of the cluster. */
     public List<SwitchFinding> common() {
@@ -65,7 +78,8 @@ public record SwitchRules(Optional<ClusterFeatures> features) {
                         UNKNOWN,
                         "Topoxy cannot see task.assignor.class, rack-aware assignment and heartbeat.interval.ms, which"
                                 + " are ignored; a KafkaClientSupplier, which is not used for the main consumer; or"
-                                + " named topologies, which do not start.")));
+                                + " named topologies, or more threads than the brokers' group.streams.max.size, which"
+                                + " do not start.")));
     }
 
     private Optional<SwitchFinding> brokers() {
@@ -101,13 +115,35 @@ public record SwitchRules(Optional<ClusterFeatures> features) {
                         Subject.MEMBERS,
                         UNKNOWN,
                         "Topoxy has not checked all instances for group.instance.id and their version. " + why)),
+                coordinator(application.coordinatorHasProtocol),
                 clientVersion(members),
                 staticMembers(members),
                 patterns(application.description),
+                application.description.flatMap(SwitchRules::internalInputs),
+                application.forecast.flatMap(SwitchRules::tasks),
+                interactiveQueries(application),
                 standbys(application),
                 warmUps(application),
                 sessionTimeout(members),
                 deployments(application.allowedChanges)));
+    }
+
+    /** A broker needs the feature of the cluster, which {@link #common} covers, and a setting of its own. */
+    private Optional<SwitchFinding> coordinator(Optional<Boolean> hasProtocol) {
+        if (features.filter(known -> known.streamsVersion() >= 1).isEmpty() || hasProtocol.orElse(false)) {
+            return Optional.empty();
+        }
+        return hasProtocol.isPresent()
+                ? finding(
+                        Subject.BROKERS,
+                        STOPS,
+                        "Its group coordinator refuses the streams protocol. Add streams to"
+                                + " group.coordinator.rebalance.protocols on all brokers.")
+                : finding(
+                        Subject.BROKERS,
+                        UNKNOWN,
+                        "Its group coordinator has not said whether group.coordinator.rebalance.protocols has streams."
+                                + " Topoxy needs DESCRIBE on the group.");
     }
 
     private static Optional<SwitchFinding> clientVersion(List<Member> members) {
@@ -176,6 +212,50 @@ public record SwitchRules(Optional<ClusterFeatures> features) {
                         .anyMatch(topic -> TopicPatterns.regexOf(topic).isPresent());
         return hasPattern
                 ? finding(Subject.TOPIC_PATTERNS, STOPS, "A source subscribes to a pattern. List the topics instead.")
+                : Optional.empty();
+    }
+
+    private static Optional<SwitchFinding> internalInputs(StreamsGroupTopologyDescription description) {
+        return TopologyNames.sourceTopics(description.subtopologies()).stream()
+                .filter(TOPICS_OF_BROKERS::contains)
+                .findFirst()
+                .flatMap(topic -> finding(
+                        Subject.INTERNAL_INPUTS, STOPS, "Brokers refuse a topology that reads " + topic + "." + STAY));
+    }
+
+    private static Optional<SwitchFinding> tasks(Forecast forecast) {
+        if (forecast instanceof Forecast.Fails fails) {
+            return obstacle(fails.obstacle(), STOPS, "It would ");
+        }
+        if (forecast instanceof Forecast.MayFail mayFail) {
+            return obstacle(mayFail.obstacle(), UNKNOWN, "Depending on its code, it may ");
+        }
+        return forecast instanceof Forecast.Unknown unknown
+                ? finding(Subject.PARTITIONS, UNKNOWN, unknown.reason())
+                : Optional.empty();
+    }
+
+    private static Optional<SwitchFinding> obstacle(Obstacle obstacle, Effect effect, String start) {
+        String text = start + obstacle.describeWithEffect();
+        return obstacle.isRefusal()
+                ? finding(
+                        Subject.PARTITIONS,
+                        effect,
+                        text + " The group coordinator has other rules for partitions than a classic leader." + STAY)
+                : finding(
+                        Subject.STALLED_TASKS,
+                        effect,
+                        text + " Keep the classic protocol, unless it has max.task.idle.ms=-1.");
+    }
+
+    private static Optional<SwitchFinding> interactiveQueries(Candidate application) {
+        return application.membership.members().stream()
+                        .anyMatch(member -> member.endpoint().isPresent())
+                ? finding(
+                        Subject.INTERACTIVE_QUERIES,
+                        CHANGES,
+                        "It has application.server. While tasks move, queryMetadataForKey can return the wrong partition and"
+                                + " instance (KAFKA-20887). If it routes queries by key, keep the classic protocol.")
                 : Optional.empty();
     }
 

@@ -5,16 +5,28 @@ import dev.topoxy.filters.coordinator.version.GroupCatalog;
 import dev.topoxy.filters.deploy.TopologyChanges;
 import dev.topoxy.filters.description.store.DescriptionVersion.Origin;
 import dev.topoxy.filters.group.Protocol;
+import dev.topoxy.filters.support.LegalTopicNames;
 import dev.topoxy.filters.topology.PartialTopology;
 import dev.topoxy.filters.topology.TopologyNames;
+import dev.topoxy.filters.topology.layout.Forecast;
+import dev.topoxy.filters.topology.layout.Forecast.Situation;
 import dev.topoxy.monitor.judge.protocol.SwitchFinding;
 import dev.topoxy.monitor.judge.protocol.SwitchRules;
 import dev.topoxy.monitor.model.application.Application;
 import dev.topoxy.monitor.observe.group.Membership;
+import dev.topoxy.monitor.observe.query.BrokerQueries;
+import dev.topoxy.monitor.observe.query.BrokerQueries.Answers;
 import dev.topoxy.monitor.round.Verdict;
 import dev.topoxy.monitor.view.Applications;
+import dev.topoxy.monitor.view.TopicDirectory;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.apache.kafka.common.GroupType;
+import org.apache.kafka.common.errors.GroupIdNotFoundException;
+import org.apache.kafka.common.errors.UnsupportedVersionException;
 import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription;
 
 /** Collects what the {@link SwitchRules} need to know about the classic applications of a view, for one request. */
@@ -40,7 +52,7 @@ public final class SwitchReport {
 
     /**
      * Returns the findings about a group, unless it is a plain consumer or has the streams protocol already. May block
-     * while its description is read.
+     * while its description is read, and while the brokers respond.
      */
     public Optional<List<SwitchFinding>> of(String name) {
         Verdict verdict = applications.verdictOn(name);
@@ -68,7 +80,47 @@ public final class SwitchReport {
                 whyMembersMayBeMissing(verdict, membership),
                 description,
                 mayHaveState,
-                groups.allowedChanges(name).orElse(TopologyChanges.REJECT))));
+                groups.allowedChanges(name).orElse(TopologyChanges.REJECT),
+                forecast(verdict),
+                respondingBrokers().flatMap(brokers -> coordinatorHasProtocol(brokers, name)))));
+    }
+
+    /** Returns empty if the brokers have not answered the first question, so that no application waits for them again. */
+    private Optional<BrokerQueries> respondingBrokers() {
+        return applications.brokers().filter(any -> rules.features().isPresent());
+    }
+
+    /** Returns empty if the topology is unknown or has a pattern. The rules report both anyway. */
+    private Optional<Forecast> forecast(Verdict verdict) {
+        Application application = verdict.application();
+        return new TopicDirectory(applications)
+                .describedTopologyOf(application.name())
+                .filter(topology -> !topology.flow().hasPattern())
+                .map(topology -> {
+                    Set<String> topics = topology.topics().stream()
+                            .filter(LegalTopicNames::isLegal)
+                            .collect(Collectors.toSet());
+                    Map<String, Integer> partitions = respondingBrokers()
+                            .map(brokers -> brokers.topics().knownPartitionCounts(topics))
+                            .orElse(Map.of());
+                    return Forecast.of(
+                            topology,
+                            verdict.isCurrent() ? application.runningTasks() : Map.of(),
+                            new Situation(partitions, GroupType.CLASSIC, true),
+                            new Situation(partitions, GroupType.STREAMS, true));
+                });
+    }
+
+    /** A coordinator without the protocol refuses StreamsGroupDescribe. One with it says that the group has another type. */
+    private static Optional<Boolean> coordinatorHasProtocol(BrokerQueries brokers, String group) {
+        Answers<String, ?> answer = brokers.requestedTopics(Set.of(group));
+        Throwable error = answer.errors().get(group);
+        if (error instanceof UnsupportedVersionException) {
+            return Optional.of(false);
+        }
+        return error instanceof GroupIdNotFoundException || !answer.values().isEmpty()
+                ? Optional.of(true)
+                : Optional.empty();
     }
 
     private boolean hasPushed(String name) {

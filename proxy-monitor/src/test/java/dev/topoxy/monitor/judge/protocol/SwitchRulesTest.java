@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.topoxy.filters.deploy.TopologyChanges;
 import dev.topoxy.filters.group.Member;
 import dev.topoxy.filters.group.Tasks;
+import dev.topoxy.filters.testkit.ClientTopology;
+import dev.topoxy.filters.topology.layout.Forecast;
+import dev.topoxy.filters.topology.layout.Obstacle;
 import dev.topoxy.monitor.judge.protocol.SwitchFinding.Subject;
 import dev.topoxy.monitor.observe.group.Membership;
 import dev.topoxy.monitor.observe.query.ClusterFeatures;
@@ -12,6 +15,8 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import org.apache.kafka.streams.Topology;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -70,6 +75,40 @@ class SwitchRulesTest {
                 .isEqualTo("UNKNOWN");
     }
 
+    @ParameterizedTest
+    @CsvSource({"true, none", "false, STOPS", ", UNKNOWN"})
+    void the_coordinator_needs_the_protocol_in_its_own_settings(@Nullable Boolean hasProtocol, String effect) {
+        assertThat(effect(of(reading("in"), Optional.empty(), Optional.ofNullable(hasProtocol)), Subject.BROKERS))
+                .isEqualTo(effect);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"__consumer_offsets, STOPS", "__mine, none"})
+    void a_topic_of_the_brokers_cannot_be_an_input(String topic, String effect) {
+        assertThat(effect(of(reading(topic), Optional.empty(), Optional.of(true)), Subject.INTERNAL_INPUTS))
+                .isEqualTo(effect);
+    }
+
+    @Test
+    void a_forecast_that_is_not_certain_does_not_pass() {
+        for (Forecast forecast :
+                List.of(new Forecast.Unknown("Why."), new Forecast.MayFail(new Obstacle.MissingInput("in")))) {
+            assertThat(of(reading("in"), Optional.of(forecast), Optional.of(true)))
+                    .anyMatch(SwitchFinding::mayStop);
+        }
+        assertThat(of(reading("in"), Optional.of(new Forecast.Runs()), Optional.of(true)))
+                .noneMatch(SwitchFinding::mayStop);
+    }
+
+    @Test
+    void only_an_application_with_an_endpoint_is_warned_of_wrong_lookups() {
+        Member server = member("4.4.0").endpoint(Optional.of("host:80")).build();
+
+        assertThat(effect(of(NEWEST, server), Subject.INTERACTIVE_QUERIES)).isEqualTo("CHANGES");
+        assertThat(effect(of(NEWEST, member("4.4.0").build()), Subject.INTERACTIVE_QUERIES))
+                .isEqualTo("none");
+    }
+
     private static SwitchRules rules(int streams, int level, int supported) {
         return new SwitchRules(Optional.of(new ClusterFeatures(streams, level, supported)));
     }
@@ -81,7 +120,30 @@ class SwitchRulesTest {
     private static List<SwitchFinding> of(SwitchRules rules, Member... members) {
         var membership = new Membership(List.of(members), List.of(), OptionalInt.empty());
         return rules.of(new SwitchRules.Candidate(
-                membership, Optional.empty(), Optional.empty(), true, TopologyChanges.REJECT));
+                membership,
+                Optional.empty(),
+                Optional.empty(),
+                true,
+                TopologyChanges.REJECT,
+                Optional.empty(),
+                Optional.of(true)));
+    }
+
+    private static List<SwitchFinding> of(
+            Topology topology, Optional<Forecast> forecast, Optional<Boolean> hasProtocol) {
+        var description = ClientTopology.of("shop", topology).description();
+        return NEWEST.of(new SwitchRules.Candidate(
+                Membership.NONE,
+                Optional.empty(),
+                Optional.of(description),
+                true,
+                TopologyChanges.REJECT,
+                forecast,
+                hasProtocol));
+    }
+
+    private static Topology reading(String topic) {
+        return new Topology().addSource("source", topic);
     }
 
     private static String effect(List<SwitchFinding> findings, Subject subject) {
