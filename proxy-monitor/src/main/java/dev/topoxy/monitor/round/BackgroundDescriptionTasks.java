@@ -3,11 +3,17 @@ package dev.topoxy.monitor.round;
 import dev.topoxy.filters.coordinator.version.CurrentVersion;
 import dev.topoxy.filters.coordinator.version.DescriptionUnavailableException;
 import dev.topoxy.filters.coordinator.version.GroupCatalog;
+import dev.topoxy.filters.coordinator.version.TopologySummary;
 import dev.topoxy.filters.description.lineage.LineageExporter;
 import dev.topoxy.filters.support.TaskQueue;
+import dev.topoxy.filters.topology.TopicFlow;
+import dev.topoxy.monitor.model.application.Application;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 
 /**
@@ -23,6 +29,9 @@ final class BackgroundDescriptionTasks {
 
     /** For each application, the topology version whose topic names were read last. */
     private final Map<String, CurrentVersion> read = new HashMap<>();
+
+    /** The applications whose description the diagnosis has missed since the last start. */
+    private final Set<String> missed = ConcurrentHashMap.newKeySet();
 
     BackgroundDescriptionTasks(TaskQueue queue, Consumer<LineageExporter> updateLineage) {
         this.queue = queue;
@@ -42,12 +51,15 @@ final class BackgroundDescriptionTasks {
         }
         GroupCatalog catalog = sources.catalog();
         read.keySet().retainAll(applications);
+        List<String> wanted = List.copyOf(missed);
+        missed.clear();
         if (!catalog.isLoaded() || !catalog.allowsBackgroundReads()) {
             return;
         }
         sources.lineage().get().ifPresent(exporter -> queue.execute(() -> updateLineage.accept(exporter)));
-        // The topic names only serve to find downstream applications. With a single application, as in most sidecars,
-        // nothing needs to be read.
+        wanted.forEach(name -> queue.execute(() -> read(catalog, name)));
+        // Otherwise the topic names only serve to find downstream applications. With a single application, as in most
+        // sidecars, nothing needs to be read.
         if (applications.size() > 1) {
             applications.forEach(name -> catalog.current(name).ifPresent(version -> {
                 if (!version.equals(read.put(name, version))) {
@@ -55,6 +67,17 @@ final class BackgroundDescriptionTasks {
                 }
             }));
         }
+    }
+
+    /** Returns the topics of each subtopology, if they are in memory. If not, the next start reads them. Does not block. */
+    Optional<TopicFlow> flowOf(GroupCatalog catalog, Application application) {
+        Optional<TopicFlow> flow = catalog.cachedTopology(application.name())
+                .map(TopologySummary::flow)
+                .or(() -> application.partialTopology().map(known -> TopicFlow.of(application.name(), known)));
+        if (flow.isEmpty() && catalog.current(application.name()).isPresent()) {
+            missed.add(application.name());
+        }
+        return flow;
     }
 
     private static void read(GroupCatalog catalog, String name) {

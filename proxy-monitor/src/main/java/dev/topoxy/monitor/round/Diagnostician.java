@@ -12,6 +12,7 @@ import dev.topoxy.monitor.judge.diagnosis.FindingText;
 import dev.topoxy.monitor.judge.diagnosis.Lineage;
 import dev.topoxy.monitor.judge.diagnosis.Problem;
 import dev.topoxy.monitor.judge.diagnosis.ProblemTracker;
+import dev.topoxy.monitor.judge.diagnosis.StalledTaskDiagnosis;
 import dev.topoxy.monitor.judge.diagnosis.UnknownStatusReason;
 import dev.topoxy.monitor.judge.risk.RiskChecks;
 import dev.topoxy.monitor.judge.risk.RiskReport;
@@ -225,6 +226,10 @@ public final class Diagnostician {
         found.addAll(Diagnosis.ofShorterChangelogs(
                 application,
                 gap -> risks.map(checks -> checks.provesLoss(application, gap)).orElse(gap.isHarmful())));
+        found.replaceAll(problem -> StalledTaskDiagnosis.withCause(
+                problem,
+                application,
+                () -> descriptions.flowOf(snapshots.sources().catalog(), application)));
         if (offsets.isOnlyListed(name)) {
             found.replaceAll(problem ->
                     problem.adding(FindingText.of("Topoxy has not seen this group use a proxy since it started.")));

@@ -392,12 +392,19 @@ public record Problem(
         if (hasKnownCause() || !earlier.hasKnownCause()) {
             return this;
         }
-        FindingText symptom =
-                cause.map(unknown -> findingText().without(unknown.text())).orElseGet(this::findingText);
         return saying(
-                symptom.evidence("The last known cause:")
+                withoutUnknownCause()
+                        .findingText()
+                        .evidence("The last known cause:")
                         .then(earlier.cause.orElseThrow().text()),
                 earlier.cause);
+    }
+
+    /** Returns this problem without the sentences that admit that its cause is unknown. */
+    Problem withoutUnknownCause() {
+        return cause.filter(reason -> !reason.isKnown())
+                .map(unknown -> saying(findingText().without(unknown.text())))
+                .orElse(this);
     }
 
     private FindingText findingText() {
