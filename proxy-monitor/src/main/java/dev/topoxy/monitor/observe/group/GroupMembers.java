@@ -253,7 +253,8 @@ public final class GroupMembers {
                     trigger == RebalanceTrigger.REMOVED ? tracked.session().lastSeen() : now;
             assignments.remove(tracked, Cause.LEFT, trigger, workedUntil, now);
         } else {
-            table.takeDisplaced(memberId).ifPresent(displaced -> assignments.log(Cause.LEFT, trigger, displaced, now));
+            table.takeDisplaced(memberId)
+                    .ifPresent(instance -> rebalances.changed(Cause.LEFT, trigger, memberId, instance, now));
         }
     }
 

@@ -19,6 +19,10 @@ import org.jspecify.annotations.Nullable;
 final class MemberTable {
 
     private static final int MAX_MEMBERS = 1_000;
+
+    /** As many members as one rebalance lists. */
+    private static final int MAX_DISPLACED = RebalanceLog.MAX_MEMBERS;
+
     private static final Comparator<TrackedMember> BY_LAST_HEARTBEAT =
             Comparator.comparingLong(tracked -> tracked.session.order());
 
@@ -35,7 +39,9 @@ final class MemberTable {
 
     private final MeasuredMap<String, TrackedMember> table = new MeasuredMap<>();
     private final transient Map<String, Member> published = new ConcurrentHashMap<>();
-    private @Nullable TrackedMember lastDisplaced;
+
+    /** The instance names of displaced members by member id, oldest first. */
+    private final MeasuredMap<String, String> displaced = new MeasuredMap<>();
 
     @Nullable
     TrackedMember get(String memberId) {
@@ -43,6 +49,7 @@ final class MemberTable {
     }
 
     TrackedMember add(Member member) {
+        displaced.remove(member.id());
         return replace(new TrackedMember(member, new MemberSession()), member);
     }
 
@@ -63,16 +70,16 @@ final class MemberTable {
 
     /** Removes a member whose work has gone to another one, before it is known why. */
     void displace(TrackedMember tracked) {
+        displaced.replace(tracked.id(), instanceOf(tracked));
+        if (displaced.size() > MAX_DISPLACED) {
+            displaced.remove(displaced.asMap().keySet().iterator().next());
+        }
         remove(tracked);
-        lastDisplaced = tracked;
     }
 
-    /** Returns the last displaced member once, if it has this id. */
-    Optional<TrackedMember> takeDisplaced(String memberId) {
-        Optional<TrackedMember> found =
-                Optional.ofNullable(lastDisplaced).filter(last -> last.id().equals(memberId));
-        lastDisplaced = found.isPresent() ? null : lastDisplaced;
-        return found;
+    /** Forgets a displaced member, and returns the name of its instance. */
+    Optional<String> takeDisplaced(String memberId) {
+        return Optional.ofNullable(displaced.remove(memberId));
     }
 
     List<Member> peek() {

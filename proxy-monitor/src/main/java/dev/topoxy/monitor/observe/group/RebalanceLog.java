@@ -43,7 +43,7 @@ final class RebalanceLog {
      * The maximum number of members in one rebalance. Further members are ignored. The next constant limits the
      * interrupted tasks in the whole log.
      */
-    private static final int MAX_MEMBERS = 100;
+    static final int MAX_MEMBERS = 100;
 
     private static final int MAX_TASKS = 1_000;
 

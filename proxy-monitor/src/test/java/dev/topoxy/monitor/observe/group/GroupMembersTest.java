@@ -288,6 +288,33 @@ class GroupMembersTest {
     }
 
     @Test
+    void all_members_that_leave_after_their_tasks_were_reassigned_are_listed() {
+        join("a", "0_0");
+        join("b", "0_1");
+        join("c");
+        idle(60, "a", "b", "c");
+
+        send(request("c"), assigned("0_0", "0_1"));
+        send(request("a").setMemberEpoch(-1), unchanged());
+        send(request("b").setMemberEpoch(-1), unchanged());
+
+        assertThat(last().cause()).isEqualTo(Cause.LEFT);
+        assertThat(last().members()).containsExactly("a", "b");
+    }
+
+    @Test
+    void only_the_latest_members_that_lost_their_tasks_are_remembered() {
+        for (int i = 0; i <= 101; i++) {
+            join("m" + i, "0_0");
+        }
+
+        group.left("m0", RebalanceTrigger.UNKNOWN, now);
+        group.left("m1", RebalanceTrigger.UNKNOWN, now);
+
+        assertThat(last().members()).containsExactly("m1");
+    }
+
+    @Test
     void a_task_that_goes_to_a_member_behind_another_proxy_does_not_stand_still_forever() {
         join("a", "0_0", "0_1");
         idle(60, "a");
