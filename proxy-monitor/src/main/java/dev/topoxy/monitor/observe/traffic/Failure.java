@@ -136,7 +136,24 @@ public record Failure(
         Instant failingSince = succeededSince || otherPartition ? next.last : since;
         long seconds = next.last.getEpochSecond() == last.getEpochSecond() ? count : count + 1;
         return new Failure(
-                next.target, error, next.message, next.source, first, failingSince, next.last, seconds, false);
+                next.target,
+                error,
+                next.messageAfter(this),
+                next.source,
+                first,
+                failingSince,
+                next.last,
+                seconds,
+                false);
+    }
+
+    /**
+     * Returns this failure's message, or the earlier one if that also has the cause. A broker only says for two
+     * heartbeat intervals why it could not create an internal topic. It omits the cause while it tries again.
+     */
+    private String messageAfter(Failure earlier) {
+        boolean omitsCause = !earlier.succeededSince && earlier.message.startsWith(message + "; Creation failed");
+        return omitsCause ? earlier.message : message;
     }
 
     /**
@@ -152,7 +169,8 @@ public record Failure(
         long seconds = last.getEpochSecond() - start.getEpochSecond() + 1;
         Instant failingSince = !earlier.succeededSince && earlier.since.isBefore(since) ? earlier.since : since;
         long total = Math.max(Math.max(count, earlier.count), Math.min(count + earlier.count, seconds));
-        return new Failure(target, error, message, source, start, failingSince, last, total, succeededSince);
+        return new Failure(
+                target, error, messageAfter(earlier), source, start, failingSince, last, total, succeededSince);
     }
 
     /** Returns this failure with a success that another proxy has seen. */

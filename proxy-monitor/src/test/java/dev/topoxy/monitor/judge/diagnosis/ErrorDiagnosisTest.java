@@ -292,6 +292,28 @@ class ErrorDiagnosisTest {
     }
 
     @Test
+    void a_changelog_that_cannot_be_created_keeps_its_cause_while_the_broker_tries_again() {
+        String missing = "Internal topics are missing: " + CHANGELOG;
+        Status retrying = new Status(Status.Kind.MISSING_INTERNAL_TOPICS, missing);
+        Status failed = new Status(
+                Status.Kind.MISSING_INTERNAL_TOPICS,
+                missing + "; Creation failed: " + CHANGELOG + " (Unknown topic config name: retension.ms).");
+        shop.join().assigned(failed).run(20);
+
+        for (int attempt = 0; attempt < 10; attempt++) {
+            shop.assigned(attempt % 3 == 2 ? failed : retrying).run(10);
+            assertThat(problems())
+                    .singleElement()
+                    .extracting(Problem::text)
+                    .asString()
+                    .contains("retension.ms");
+        }
+
+        shop.assigned();
+        assertQuiet();
+    }
+
+    @Test
     void the_statuses_of_the_streams_protocol_name_their_topics_until_they_end() {
         shop.join().assigned(new Status(Status.Kind.MISSING_SOURCE_TOPICS, "Source topics returns are missing."));
         shop.run(30);
