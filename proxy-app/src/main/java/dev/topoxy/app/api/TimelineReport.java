@@ -96,7 +96,7 @@ public record TimelineReport(
             List<String> instances) {
 
         private static Event of(TimelineEvent event, boolean isOpen) {
-            TimelineEvent.Account account = event.account();
+            TimelineEvent.Account account = event.summary();
             String state = isOpen ? "open" : event.hasEnded() ? "ended" : "unknown";
             return new Event(
                     JsonRecords.word(event.type()),

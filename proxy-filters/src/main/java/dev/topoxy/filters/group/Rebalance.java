@@ -89,6 +89,10 @@ public record Rebalance(
         return new Rebalance(other, time, cause, members, instances, interruptions, trigger);
     }
 
+    public Rebalance withTrigger(RebalanceTrigger other) {
+        return new Rebalance(number, time, cause, members, instances, interruptions, other);
+    }
+
     /** Returns this rebalance merged with the later observations of another proxy. */
     public Rebalance and(Rebalance other) {
         return new Rebalance(

@@ -9,7 +9,7 @@ public enum RebalanceTrigger {
 
     /** A new member joins. */
     STARTED,
-    /** A consumer joins as a new member, after it left or was removed. */
+    /** A consumer is a member again, after it left or was removed, or after its instance had disappeared. */
     RETURNED,
 
     /** A member joins again, because something else has started a rebalance. */

@@ -64,11 +64,13 @@ class SeededReplaysTest {
     }
 
     private void play(Seed seed) {
-        Replay replay = Selection.play(seed.toString(), seed.recording(), seed::plan);
+        PastEventsLaw past = new PastEventsLaw(seed.recording());
+        Replay replay = Selection.play(seed.toString(), seed.recording(), seed::plan, past::check);
         if (replay.plan().rights() == Plan.Rights.ALL && KnownPlans.seeds().noneMatch(seed::equals)) {
             isVague.put(seed, replay.isVague());
         }
         replay.assertRight(KnownPlans.excusesOf(seed));
+        past.assertHolds(replay.plan());
     }
 
     /** A fleet that never names a cause would break no law. */

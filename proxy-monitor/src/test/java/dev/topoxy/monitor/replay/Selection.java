@@ -38,8 +38,13 @@ final class Selection {
 
     /** Plays a replay, and saves its journal under a title. */
     static Replay play(String title, String recording, Function<Tape, Plan> planner) {
+        return play(title, recording, planner, shown -> {});
+    }
+
+    /** Also passes on what each proxy shows every few seconds. */
+    static Replay play(String title, String recording, Function<Tape, Plan> planner, Consumer<Shown> onlooker) {
         Tape tape = Tape.named(recording);
-        Replay replay = Replay.play(tape, planner.apply(tape));
+        Replay replay = Replay.play(tape, planner.apply(tape), onlooker);
         replay.journal().save(title);
         return replay;
     }

@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.ShareGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData;
@@ -23,7 +24,8 @@ import org.apache.kafka.common.protocol.ApiKeys;
  * What holds for the timeline of each proxy at the end of its run, in every plan. Times are in milliseconds.
  *
  * <ol>
- *   <li>A member has only joined or left at a time at which a client has asked for that.
+ *   <li>A member has only joined or left at a time at which a client has asked for that. A member that had
+ *       disappeared can also come back with a heartbeat.
  *   <li>A gateway or viewer that nothing has disturbed has the first join.
  *   <li>Each alarm that the proxy has shown is still there.
  * </ol>
@@ -35,6 +37,12 @@ final class TimelineLaws {
 
     private static final long MARGIN = 2_000;
 
+    private static final Set<ApiKeys> HEARTBEATS = Set.of(
+            ApiKeys.HEARTBEAT,
+            ApiKeys.CONSUMER_GROUP_HEARTBEAT,
+            ApiKeys.SHARE_GROUP_HEARTBEAT,
+            ApiKeys.STREAMS_GROUP_HEARTBEAT);
+
     private record Request(Category type, long at) {}
 
     private final Recording recording;
@@ -42,6 +50,7 @@ final class TimelineLaws {
     private final Consumer<Violation> violations;
     private final List<Request> requests = new ArrayList<>();
     private final Map<ReplayedProxy, Set<String>> alarms = new HashMap<>();
+    private final List<Long> heartbeats = new ArrayList<>();
 
     TimelineLaws(Recording recording, Sight sight, Consumer<Violation> violations) {
         this.recording = recording;
@@ -50,6 +59,9 @@ final class TimelineLaws {
         for (WireEvent event : recording.events()) {
             if (event instanceof WireEvent.Request request) {
                 changeAskedBy(request).ifPresent(type -> requests.add(new Request(type, request.at())));
+                if (HEARTBEATS.contains(request.api())) {
+                    heartbeats.add(request.at());
+                }
             } else if (event instanceof WireEvent.Response response && response.api() == ApiKeys.JOIN_GROUP) {
                 // The broker holds a classic join until the rebalance ends.
                 requests.add(new Request(Category.JOINED, response.at()));
@@ -88,7 +100,8 @@ final class TimelineLaws {
                 .orElse(List.of());
         events.stream()
                 .filter(event -> event.type() == Category.JOINED || event.type() == Category.LEFT)
-                .filter(event -> !wasAsked(event.type(), event.time()) || !wasAsked(event.type(), event.last()))
+                .filter(event -> !Stream.of(event.time(), event.last())
+                        .allMatch(time -> wasAsked(event.type(), time) || hasContinued(event, time, events)))
                 .forEach(event -> violations.accept(shown.violates(
                         Violation.Type.INVENTED_EVENT,
                         "no event at " + Plan.seconds(millis(event.time())) + " that says: "
@@ -107,6 +120,14 @@ final class TimelineLaws {
         return requests.stream()
                 .anyMatch(request ->
                         request.type == type && at - LONGEST_WAIT <= request.at && request.at <= at + MARGIN);
+    }
+
+    /** Returns whether an event is a return by a heartbeat, on a timeline that shows a disappearance. */
+    private boolean hasContinued(TimelineEvent event, Instant time, List<TimelineEvent> events) {
+        long at = millis(time);
+        return event.kind().equals("RETURNED")
+                && events.stream().anyMatch(other -> other.type() == Category.TIMED_OUT)
+                && heartbeats.stream().anyMatch(sent -> at - LONGEST_WAIT <= sent && sent <= at + MARGIN);
     }
 
     private long millis(Instant time) {

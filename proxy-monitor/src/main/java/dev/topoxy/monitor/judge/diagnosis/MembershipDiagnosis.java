@@ -50,15 +50,17 @@ final class MembershipDiagnosis {
 
     /** Finds members that the broker removed because of missing heartbeats, and that no new member has replaced. */
     private void findRemovedMembers() {
-        // After an outage of the broker, members continue without joining again.
+        // A member may have continued at another proxy, which has not seen it disappear.
         Set<String> continued = application.membership().members().stream()
                 .map(Member::id)
                 .collect(Collectors.toCollection(HashSet::new));
         int replacements = 0;
         for (Rebalance rebalance : application.membership().rebalances()) {
             if (rebalance.cause() == Cause.JOINED) {
-                replacements += rebalance.members().size();
-                continued.removeAll(rebalance.members());
+                List<String> added = newMembers(rebalance);
+                replacements += added.size();
+                continued.addAll(rebalance.members());
+                added.forEach(continued::remove);
             } else if (rebalance.cause() == Cause.TIMED_OUT) {
                 Rebalance removal = without(continued, rebalance);
                 int missing = removal.members().size() - replacements - joinedShortlyBefore(rebalance);
@@ -73,6 +75,15 @@ final class MembershipDiagnosis {
                 continued.addAll(rebalance.members());
             }
         }
+    }
+
+    /** Returns the members of a join that can replace others. One that is back after its own removal cannot. */
+    private List<String> newMembers(Rebalance join) {
+        Set<String> removed = application.membership().rebalances().stream()
+                .filter(earlier -> earlier.cause() == Cause.TIMED_OUT && earlier.number() < join.number())
+                .flatMap(earlier -> earlier.members().stream())
+                .collect(Collectors.toSet());
+        return join.members().stream().filter(id -> !removed.contains(id)).toList();
     }
 
     /** Returns a copy of a removal that leaves out the members that have continued anyway, and their instances. */
@@ -105,7 +116,7 @@ final class MembershipDiagnosis {
                 .filter(rebalance -> rebalance.cause() == Cause.JOINED
                         && rebalance.number() < removal.number()
                         && rebalance.time().isAfter(silentSince))
-                .mapToInt(rebalance -> rebalance.members().size())
+                .mapToInt(rebalance -> newMembers(rebalance).size())
                 .sum();
     }
 

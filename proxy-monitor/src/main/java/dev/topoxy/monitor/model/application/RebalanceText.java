@@ -5,8 +5,6 @@ import dev.topoxy.filters.group.Rebalance;
 import dev.topoxy.filters.group.RebalanceTrigger;
 import dev.topoxy.filters.support.HumanReadable;
 import dev.topoxy.monitor.observe.group.Membership;
-import java.util.Collections;
-import java.util.Comparator;
 
 /** Says in plain words who has started a rebalance, and why. */
 final class RebalanceText {
@@ -17,11 +15,7 @@ final class RebalanceText {
         String who = HumanReadable.names(rebalance.instances());
         boolean isClassic = group.uses(Protocol.CLASSIC);
         return switch (rebalance.cause()) {
-            case JOINED ->
-                who
-                        + (rebalance.trigger() == RebalanceTrigger.RETURNED || hadLeft(rebalance, group)
-                                ? " came back."
-                                : " joined.");
+            case JOINED -> who + (rebalance.trigger() == RebalanceTrigger.RETURNED ? " came back." : " joined.");
             case LEFT -> who + left(rebalance.trigger());
             case TIMED_OUT ->
                 who + " disappeared. The broker received no heartbeats."
@@ -62,26 +56,5 @@ final class RebalanceText {
             return "The group rebalanced. No member at this proxy gave a reason.";
         }
         return "The broker moved " + (isPlainConsumer ? "partitions" : "tasks") + " between members.";
-    }
-
-    /**
-     * Returns whether one of the joining members had left the group before. For example, a thread that is too slow to
-     * poll leaves and then returns.
-     */
-    private static boolean hadLeft(Rebalance joined, Membership group) {
-        return group.rebalances().stream()
-                        .filter(earlier -> earlier.number() < joined.number() && earlier.isDeparture())
-                        .anyMatch(earlier -> !Collections.disjoint(earlier.members(), joined.members()))
-                || hadDisappeared(joined, group);
-    }
-
-    /** Returns whether the last news of a joining instance was its disappearance. It returns with new member ids. */
-    private static boolean hadDisappeared(Rebalance joined, Membership group) {
-        return group.rebalances().stream()
-                .filter(earlier -> earlier.number() < joined.number()
-                        && earlier.instances().containsAll(joined.instances()))
-                .max(Comparator.comparingInt(Rebalance::number))
-                .filter(last -> last.cause() == Rebalance.Cause.TIMED_OUT)
-                .isPresent();
     }
 }

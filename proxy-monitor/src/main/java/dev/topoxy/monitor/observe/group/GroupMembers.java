@@ -145,6 +145,9 @@ public final class GroupMembers {
                 table.add(newMember(origin, event.join().map(Join::profile).orElse(Profile.UNKNOWN), now));
         if (arrives) {
             assignments.arrived(added, origin.protocol(), event.join().get().trigger(), now);
+        } else if (rebalances.hasDisappeared(added.id())) {
+            // After an outage of the broker, members continue without joining again.
+            assignments.log(Cause.JOINED, RebalanceTrigger.RETURNED, added, now);
         }
         return event.join().isPresent() ? added : withUnknownWork(added, now);
     }

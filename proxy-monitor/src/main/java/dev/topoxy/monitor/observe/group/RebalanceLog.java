@@ -48,7 +48,7 @@ final class RebalanceLog {
     private static final int MAX_TASKS = 1_000;
 
     /** Changes with the same cause within this time belong to one rebalance, such as all threads of an instance. */
-    private static final Duration SAME_CAUSE = Duration.ofSeconds(10);
+    static final Duration SAME_CAUSE = Duration.ofSeconds(10);
 
     /** Tasks that move more than this long after the last change of a rebalance start a new one. */
     private static final Duration SETTLED = Duration.ofSeconds(30);
@@ -124,6 +124,11 @@ final class RebalanceLog {
             forgotten.forEach(stops::remove);
         }
 
+        private MemberChange lastChange() {
+            return new MemberChange(
+                    cause, trigger, changed, instanceByMember.asMap().keySet(), instanceByMember.values());
+        }
+
         private Rebalance view() {
             Map<Stop, List<String>> tasks = new LinkedHashMap<>();
             stops.asMap()
@@ -138,8 +143,13 @@ final class RebalanceLog {
         }
     }
 
-    /** Records that a member joined, left or asked for a rebalance. */
-    void changed(Cause cause, RebalanceTrigger trigger, String memberId, String instance, Instant now) {
+    /**
+     * Records that a member joined, left or asked for a rebalance. Whether a join is a return is decided now, so it does
+     * not change when the log forgets the departure.
+     */
+    void changed(Cause cause, RebalanceTrigger stated, String memberId, String instance, Instant now) {
+        RebalanceTrigger trigger = new MemberChange(cause, stated, now, List.of(memberId), List.of(instance))
+                .triggerAfter(newestFirst.stream().map(Entry::lastChange).toList());
         Entry newest = newestFirst.peekFirst();
         if (newest == null || !newest.continuesWith(cause, trigger, now)) {
             newest = add(cause, trigger, now);
@@ -149,6 +159,15 @@ final class RebalanceLog {
         if (newest.instanceByMember.size() < MAX_MEMBERS) {
             newest.instanceByMember.replace(memberId, instance);
         }
+    }
+
+    /** Returns whether the last news of a member is that it has timed out. */
+    boolean hasDisappeared(String memberId) {
+        return newestFirst.stream()
+                .filter(each -> each.instanceByMember.get(memberId) != null)
+                .findFirst()
+                .filter(each -> each.cause == Cause.TIMED_OUT)
+                .isPresent();
     }
 
     /**
@@ -280,14 +299,18 @@ final class RebalanceLog {
 
     /**
      * Merges the rebalances in the logs of several proxies. The proxies see different parts of one rebalance: one proxy
-     * sees an instance join or leave, while the other proxies see their members lose tasks as a result.
+     * sees an instance join or leave, while the other proxies see their members lose tasks as a result. An instance may
+     * also disappear at one proxy, and return through another.
      *
      * @return merged rebalances, newest first
      */
     static List<Rebalance> merge(List<Rebalance> oldestFirst) {
         ArrayDeque<Rebalance> newestFirst = new ArrayDeque<>();
         Instant changed = Instant.EPOCH;
-        for (Rebalance next : oldestFirst) {
+        List<MemberChange> earlier = new ArrayList<>();
+        for (Rebalance part : oldestFirst) {
+            Rebalance next = part.withTrigger(MemberChange.of(part).triggerAfter(earlier));
+            earlier.add(0, MemberChange.of(next));
             Rebalance newest = newestFirst.peekFirst();
             boolean movesTasks = next.cause() == Cause.ASSIGNMENT && next.trigger() == RebalanceTrigger.UNKNOWN;
             Instant over = changed.plus(movesTasks ? SETTLED : SAME_CAUSE);

@@ -42,7 +42,7 @@ public record Timeline(List<TimelineEvent> events, Instant omittedUntil) {
                 .toList();
     }
 
-    /** Returns a copy with the given events added. An event that the timeline already has is updated. */
+    /** Returns a copy with the given events added. An event that the timeline already has is updated, but keeps its meaning. */
     Timeline with(List<TimelineEvent> more) {
         if (events.containsAll(more)) {
             return this;
@@ -60,6 +60,9 @@ public record Timeline(List<TimelineEvent> events, Instant omittedUntil) {
     private static void add(List<TimelineEvent> all, TimelineEvent event) {
         List<TimelineEvent> same =
                 all.stream().filter(known -> continues(known, event)).toList();
+        if (same.isEmpty() && all.stream().anyMatch(event::contradicts)) {
+            return;
+        }
         all.removeAll(same);
         all.add(same.stream()
                 .reduce(TimelineEvent::repeatedBy)
@@ -149,6 +152,7 @@ public record Timeline(List<TimelineEvent> events, Instant omittedUntil) {
         return !equals(other)
                 && other.events.stream()
                         .filter(event -> event.last().isAfter(omittedUntil))
+                        .filter(event -> events.stream().noneMatch(event::contradicts))
                         .anyMatch(event -> events.stream()
                                 .noneMatch(known -> known.overlaps(event)
                                         && (known.hasEnded() || !event.hasEnded())

@@ -1,10 +1,12 @@
 package dev.topoxy.monitor.report.timeline;
 
+import dev.topoxy.filters.group.RebalanceTrigger;
 import dev.topoxy.monitor.judge.diagnosis.MentionedName;
 import dev.topoxy.monitor.judge.diagnosis.Problem.Severity;
 import dev.topoxy.monitor.judge.diagnosis.ShellCommand;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -138,6 +140,38 @@ public record TimelineEvent(
     /** Returns whether both events describe the same occurrence, as seen by two proxies or in two diagnoses. */
     boolean overlaps(TimelineEvent other) {
         return isLike(other) && isWithin(MARGIN, other);
+    }
+
+    /**
+     * Returns whether this is a join that the other event has as a return, or the reverse. A proxy that does not know of
+     * the departure takes a return for a join.
+     */
+    boolean contradicts(TimelineEvent other) {
+        return type == Category.JOINED
+                && other.type == type
+                && !isLike(other)
+                && count == 1
+                && !Collections.disjoint(instances, other.instances)
+                && Stream.of(other.time, other.last)
+                        .anyMatch(known -> Duration.between(known, time).abs().compareTo(MARGIN) <= 0);
+    }
+
+    /**
+     * Returns the texts for the whole entry. The title of the last occurrence names one instance, so it is not true of
+     * a series in which several have joined or left.
+     */
+    public Account summary() {
+        if (!type.isRebalance() || count == 1 || instances.size() < 2) {
+            return account;
+        }
+        String action = switch (type) {
+            case JOINED -> kind.equals(RebalanceTrigger.RETURNED.name()) ? "came back" : "joined";
+            case LEFT -> "left";
+            case TIMED_OUT -> "disappeared";
+            default -> "asked for a rebalance";
+        };
+        String text = "The last time: " + account.title + " " + account.text;
+        return Account.of(account.severity, "Several instances " + action + ".", text.strip());
     }
 
     /**

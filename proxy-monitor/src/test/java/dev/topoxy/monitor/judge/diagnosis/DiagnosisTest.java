@@ -205,16 +205,14 @@ class DiagnosisTest {
     }
 
     @Test
-    void an_instance_that_disappeared_comes_back_under_a_new_member_id() {
-        Rebalance back = new Rebalance(2, NOW, Rebalance.Cause.JOINED, List.of("m2"), List.of("shop-0"), List.of());
-        Rebalance more = new Rebalance(3, NOW, Rebalance.Cause.JOINED, List.of("m3"), List.of("shop-0"), List.of());
+    void a_member_that_has_come_back_replaces_no_other_one() {
+        Instant removed = NOW.minusSeconds(20);
         rebalances.addAll(List.of(
-                more,
-                back,
-                new Rebalance(1, NOW, Rebalance.Cause.TIMED_OUT, List.of("m0"), List.of("shop-0"), List.of())));
+                new Rebalance(2, NOW.minusSeconds(10), Cause.JOINED, List.of("m1"), List.of("shop-0"), List.of()),
+                new Rebalance(
+                        1, removed, Cause.TIMED_OUT, List.of("m1", "m9"), List.of("shop-0", "shop-9"), List.of())));
 
-        assertThat(shop().describe(back)).isEqualTo("shop-0 came back.");
-        assertThat(shop().describe(more)).isEqualTo("shop-0 joined.");
+        assertThat(only(Kind.MEMBER_REMOVED).title()).contains("shop-9").doesNotContain("shop-0");
     }
 
     @Test

@@ -168,7 +168,7 @@ public final class SimulatedGroup {
         groups.record(new MemberEvent.Rejected(member, Errors.UNKNOWN_MEMBER_ID));
     }
 
-    void kill(Origin member) {
+    public void kill(Origin member) {
         running.remove(member);
     }
 

@@ -21,6 +21,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.message.StreamsGroupDescribeResponseData;
@@ -379,6 +380,66 @@ class GroupMembersTest {
                 .containsExactly(Cause.JOINED, Cause.TIMED_OUT, Cause.JOINED);
         assertThat(group.view(now).rebalances().get(1).interruptions())
                 .containsExactly(new Interruption(List.of("0_0"), seen, Optional.of(now), Reason.MOVED));
+    }
+
+    @Test
+    void members_that_continue_after_an_outage_without_a_join_have_come_back() {
+        join("a", "0_0");
+        join("b", "0_1");
+        pass(100);
+        assertThat(last().cause()).isEqualTo(Cause.TIMED_OUT);
+        Instant back = now.plusSeconds(5);
+
+        idle(60, "a", "b");
+
+        assertThat(group.view(now).rebalances())
+                .extracting(Rebalance::cause)
+                .containsExactly(Cause.JOINED, Cause.TIMED_OUT, Cause.JOINED);
+        assertThat(last().trigger()).isEqualTo(RebalanceTrigger.RETURNED);
+        assertThat(last().members()).containsExactly("a", "b");
+        assertThat(last().time()).isEqualTo(back);
+    }
+
+    @Test
+    void an_instance_that_disappeared_comes_back_under_a_new_member_id() {
+        RebalanceLog log = new RebalanceLog();
+        log.changed(Cause.TIMED_OUT, RebalanceTrigger.UNKNOWN, "m0", "shop-0", now);
+        log.changed(Cause.JOINED, RebalanceTrigger.STARTED, "m1", "shop-0", now.plusSeconds(20));
+        log.changed(Cause.JOINED, RebalanceTrigger.STARTED, "m2", "shop-0", now.plusSeconds(21));
+        log.changed(Cause.JOINED, RebalanceTrigger.STARTED, "m3", "shop-0", now.plusSeconds(60));
+
+        assertThat(log.newestFirst())
+                .extracting(Rebalance::trigger)
+                .containsExactly(RebalanceTrigger.STARTED, RebalanceTrigger.RETURNED, RebalanceTrigger.UNKNOWN);
+    }
+
+    @Test
+    void a_return_stays_one_when_the_departure_before_it_is_forgotten() {
+        join("a");
+        group.left("a", RebalanceTrigger.UNKNOWN, now);
+        join("a");
+        for (int i = 0; i < 19; i++) {
+            idle(15, "a");
+            group.rejoining("a", i % 2 == 0 ? RebalanceTrigger.PROBING : RebalanceTrigger.ENFORCED, now);
+        }
+
+        assertThat(group.view(now).rebalances())
+                .filteredOn(each -> each.cause() != Cause.ASSIGNMENT)
+                .extracting(Rebalance::trigger)
+                .containsExactly(RebalanceTrigger.RETURNED);
+    }
+
+    @Test
+    void an_instance_that_returns_through_another_proxy_has_come_back() {
+        join("a", "0_0");
+        pass(100);
+        Rebalance back = new Rebalance(
+                1, now, Cause.JOINED, List.of("a2"), List.of("shop-a"), List.of(), RebalanceTrigger.STARTED);
+        Membership elsewhere = new Membership(List.of(), List.of(back), OptionalInt.empty());
+
+        assertThat(Membership.of(List.of(group.view(now), elsewhere)).rebalances())
+                .extracting(Rebalance::trigger)
+                .containsExactly(RebalanceTrigger.RETURNED, RebalanceTrigger.UNKNOWN, RebalanceTrigger.STARTED);
     }
 
     @Test

@@ -1,6 +1,7 @@
 package dev.topoxy.monitor.report.timeline;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.tuple;
 
 import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.filters.description.store.GroupRecords;
@@ -131,6 +132,29 @@ class TimelineArchiveTest {
         for (Proxy proxy : List.of(one, other, new Proxy())) {
             assertThat(proxy.events()).extracting(TimelineEvent::type).containsExactly(Category.JOINED, Category.LEFT);
         }
+    }
+
+    @Test
+    void the_returns_of_an_instance_are_not_counted_together_with_its_join() {
+        Proxy proxy = new Proxy();
+        Instant start = group.now;
+        group.start(1, 1);
+        pass(30, proxy);
+        for (int run = 0; run < 3; run++) {
+            List<Origin> threads = List.of(group.start(2, 1), group.start(2, 2));
+            pass(30, proxy);
+            threads.forEach(group::kill);
+            pass(90, proxy);
+        }
+
+        assertThat(proxy.events())
+                .filteredOn(event -> event.type() == Category.JOINED)
+                .extracting(event -> event.account().title().endsWith("came back."), TimelineEvent::time)
+                .containsExactly(
+                        tuple(false, start),
+                        tuple(false, start.plusSeconds(30)),
+                        tuple(true, start.plusSeconds(150)),
+                        tuple(true, start.plusSeconds(270)));
     }
 
     @Test

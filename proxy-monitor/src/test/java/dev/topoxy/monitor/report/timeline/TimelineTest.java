@@ -59,6 +59,32 @@ class TimelineTest {
     }
 
     @Test
+    void a_return_that_another_proxy_takes_for_a_join_is_listed_once_and_keeps_its_meaning() {
+        TimelineEvent joined = event(Category.JOINED, 0);
+        Account cameBack = Account.of(Severity.INFO, "shop-0 came back.", "");
+        TimelineEvent returned = new TimelineEvent(
+                Category.JOINED, "RETURNED", "", at(1), at(1), Optional.empty(), 1, joined.instances(), cameBack);
+        Timeline one = Timeline.EMPTY.with(List.of(returned));
+        Timeline other = Timeline.EMPTY.with(List.of(joined));
+
+        assertThat(one.with(other).events()).containsExactly(returned);
+        assertThat(other.with(one).events()).containsExactly(joined);
+        assertThat(one.lacks(other) || other.lacks(one)).isFalse();
+    }
+
+    @Test
+    void a_series_of_several_instances_is_not_said_of_the_last_one() {
+        for (int second = 0; second < 80; second += 20) {
+            add(event(Category.LEFT, second));
+        }
+
+        assertThat(timeline.events())
+                .extracting(event -> event.summary().title())
+                .containsExactly("LEFT at 0", "Several instances left.");
+        assertThat(timeline.events().get(1).summary().text()).contains("LEFT at 60");
+    }
+
+    @Test
     void a_crash_loop_becomes_its_first_events_and_their_repetitions() {
         add(TimelineEvents.version(2, at(-5)));
         for (int second = 0; second < 20_000; second += 20) {
