@@ -76,6 +76,20 @@ abstract class MembersCases extends PageCases {
     }
 
     @Test
+    void no_rebalances_are_only_claimed_for_the_time_that_topoxy_has_observed() {
+        open("");
+        String properties = """
+                {cluster: 'prod-eu', params: {}, app: {
+                  application: 'mailer', kind: 'consumer', instances: {seen: 1},
+                  time: new Date(2026, 0, 1, 2, 35).toISOString(), rebalancesSince: new Date(2026, 0, 1, 2, 31).toISOString(),
+                  topics: [], nodes: [], storeNames: [], taskStates: [], problems: [], rebalances: [], members: [
+                    {member: 'a', instance: 'mailer-0', active: [], memberState: 'running'}]}}
+                """;
+
+        assertThat(rendered("views/members.js", "Members", properties)).contains("No rebalances since 02:31");
+    }
+
+    @Test
     void instances_with_the_same_client_id_are_shown_separately() {
         open("");
         String properties = """

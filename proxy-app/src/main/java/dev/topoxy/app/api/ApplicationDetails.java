@@ -36,6 +36,7 @@ import org.jspecify.annotations.Nullable;
  * @param learned sentences about what Topoxy has learned to be normal for the application
  * @param storeNames all known state stores
  * @param whyNoResults why windowed operations may emit no results, although nothing is wrong
+ * @param rebalancesSince earlier rebalances may be missing; null in the response of an earlier release
  * @param shortages reasons why the numbers may be incomplete, such as a memory limit that was reached
  */
 public record ApplicationDetails(
@@ -56,6 +57,7 @@ public record ApplicationDetails(
         @JsonInclude(Include.NON_EMPTY) List<BrokerEntry> brokers,
         @JsonInclude(Include.NON_EMPTY) List<RestoreEntry> restores,
         List<RebalanceEntry> rebalances,
+        @Nullable Instant rebalancesSince,
         @Nullable Instant nextProbe,
         @Nullable NewVersion deployment,
         @JsonInclude(Include.NON_EMPTY) List<String> shortages) {
@@ -88,6 +90,7 @@ public record ApplicationDetails(
                 application.membership().rebalances().stream()
                         .map(each -> RebalanceEntry.of(application, each))
                         .toList(),
+                application.membership().rebalancesSince(cluster.startedAt()),
                 application.membership().nextProbe().orElse(null),
                 deployment.map(each -> NewVersion.of(cluster, each)).orElse(null),
                 shortages);

@@ -194,6 +194,15 @@ function longest({interruptions}, now) {
   return times.reduce((most, each) => each.ms > (most?.ms ?? -1) ? each : most, undefined);
 }
 
+/** Counts the rebalances of a period, and claims nothing about the part of it that Topoxy has not observed. */
+function rebalanceCount(recent, start, knownSince) {
+  const from = knownSince === undefined ? start : Math.max(start, Date.parse(knownSince));
+  const count = recent.length === 0 ? 'No rebalances' : plural(recent.length, 'rebalance');
+  return recent.some(({time}) => Date.parse(time) < from)
+    ? `At least ${count} since ${clock(start)}`
+    : `${count} since ${clock(from)}`;
+}
+
 function Rebalances({rebalances, now, kind}) {
   const moved = kind === 'consumer' ? 'Partitions paused' : 'Tasks moved';
   return html`
@@ -263,7 +272,7 @@ export function Members({cluster, app, params}) {
       <${Activity} app=${app} />
       <div class="section-head">
         <h2>${app.discovered ? 'Rebalances are unknown until the application connects through Topoxy'
-          : `${recent.length === 0 ? 'No rebalances' : plural(recent.length, 'rebalance')} since ${clock(now - minutes * 60_000)}`}</h2>
+          : rebalanceCount(recent, now - minutes * 60_000, app.rebalancesSince)}</h2>
         <label class="select">
           <span class="visually-hidden">Period</span>
           <select value=${String(minutes)} onChange=${event => setParams({minutes: event.target.value})}>

@@ -130,6 +130,14 @@ class ApplicationApiTest {
     }
 
     @Test
+    void rebalances_are_only_known_since_the_start_of_the_proxy() throws Exception {
+        model.diagnose();
+
+        assertThat(json(APPLICATIONS + "/shop").path("rebalancesSince").asText())
+                .isEqualTo(ReportedMetrics.NOW.toString());
+    }
+
+    @Test
     void members_of_a_new_version_are_shown_while_they_wait() throws Exception {
         model.diagnose();
         deployment = new Deployment(

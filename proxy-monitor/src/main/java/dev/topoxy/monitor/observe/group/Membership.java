@@ -73,6 +73,20 @@ public record Membership(
         return kind.equals(Optional.of(GroupKind.CONSUMER));
     }
 
+    /**
+     * Returns the time since which no rebalance is missing. A proxy only keeps the last ones that it has seen.
+     *
+     * @param start when this proxy began to observe the cluster
+     */
+    public Instant rebalancesSince(Instant start) {
+        return rebalances.stream()
+                .skip(RebalanceLog.MAX_REBALANCES - 1)
+                .findFirst()
+                .map(Rebalance::time)
+                .filter(start::isBefore)
+                .orElse(start);
+    }
+
     /** Returns this snapshot with its rebalances, but without its members, whose fate is unknown. */
     public Membership withoutMembers() {
         return new Membership(List.of(), rebalances, processes, protocol, kind, Optional.empty());

@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class RebalanceLog {
 
-    private static final int MAX_REBALANCES = 20;
+    static final int MAX_REBALANCES = 20;
 
     /**
      * The maximum number of members in one rebalance. Further members are ignored. The next constant limits the

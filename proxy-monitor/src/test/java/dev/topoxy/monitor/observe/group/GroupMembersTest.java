@@ -430,6 +430,15 @@ class GroupMembersTest {
     }
 
     @Test
+    void rebalances_are_known_since_the_start_of_the_proxy_or_the_oldest_one_that_is_kept() {
+        for (int i = 0; i < 25; i++) {
+            assertThat(group.view(now).rebalancesSince(START)).isEqualTo(START.plusSeconds(11L * Math.max(0, i - 20)));
+            join("m" + i);
+            idle(11, group.view(now).members().stream().map(Member::id).toArray(String[]::new));
+        }
+    }
+
+    @Test
     void an_instance_that_returns_through_another_proxy_has_come_back() {
         join("a", "0_0");
         pass(100);
