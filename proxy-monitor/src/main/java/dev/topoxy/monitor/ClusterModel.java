@@ -22,6 +22,9 @@ import java.util.function.Consumer;
  * here, and the page and the API get their view of the {@link Applications}.
  *
  * <p>One thread configures and closes the model, while others use it.
+ *
+ * <p>The model creates or closes the monitor according to {@code monitor.applications}. In {@code proxy-app},
+ * {@code CoordinatorServices} and {@code MonitorServices} create the two parts.
  */
 public final class ClusterModel implements ForwardingFeature, AutoCloseable {
 

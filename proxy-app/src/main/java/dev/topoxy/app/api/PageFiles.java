@@ -25,6 +25,9 @@ import java.util.regex.Pattern;
  *       which numbers a diagram shows. {@code readable()} makes control characters visible and shortens long names.
  *   <li>{@code styles}: {@code tokens.css} defines all colors, for the light and the dark theme.
  * </ul>
+ *
+ * <p>Views and panels refresh every 10 seconds. The page is stale if the diagnosis is older than 20 seconds, or a
+ * refresh is 12 seconds late.
  */
 final class PageFiles {
 

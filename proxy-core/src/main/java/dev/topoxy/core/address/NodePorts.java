@@ -14,6 +14,9 @@ import java.util.stream.IntStream;
  * than by host name. Immutable. The mapping depends only on the settings, so it is the same after a restart and in
  * other proxies with the same settings. The constructors throw an {@link IllegalArgumentException} with a message for
  * the user if the settings are invalid.
+ *
+ * <p>Two node ids that differ by a multiple of 61 have the same default port, so {@code ping} and {@code doctor} fail.
+ * With SASL, both commands need Topoxy's own credentials to see that.
  */
 public sealed interface NodePorts {
 

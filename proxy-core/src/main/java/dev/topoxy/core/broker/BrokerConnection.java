@@ -33,6 +33,10 @@ import org.jspecify.annotations.Nullable;
  * forwarded as they arrive. The proxy also sends requests of its own on this connection, for its filters and for its
  * own login. If the client has sent only part of a frame, the proxy's requests wait for the end of that frame. Runs on
  * the connection's event loop.
+ *
+ * <p>If the broker holds the client's request for over a minute, or over 5 % of {@code connections.max.reauth.ms}, the
+ * SASL session can expire while one of the proxy's requests waits behind it. The broker then responds to the client and
+ * closes the connection, and the client reconnects.
  */
 public final class BrokerConnection implements FrameSink {
 

@@ -15,6 +15,10 @@ import java.util.regex.Pattern;
 /**
  * Extracts the user name from the first token that a client sends in a SASL exchange. The name is unverified until the
  * broker accepts the exchange. No other part of a token leaves this class.
+ *
+ * <p>A client stays {@code ANONYMOUS} in logs and plugins if it uses GSSAPI, a delegation token, a custom mechanism, a
+ * bearer token other than a JWT or that of Amazon MSK, or a name of over 512 characters. If the brokers collect client
+ * metrics themselves, the metrics of such a client are ignored.
  */
 final class SaslUsername {
 

@@ -20,6 +20,9 @@ import org.slf4j.LoggerFactory;
  * <p>Acquire bytes from the share before you keep an object, and release the bytes when you drop the object. Most code
  * only passes the share to a {@link BoundedMap}, which acquires and releases the bytes itself. Thread-safe; no method
  * blocks.
+ *
+ * <p>{@code CoordinatorHeapParts} and {@code MonitorHeapParts} divide the shares further. Where memory use cannot be
+ * measured, a class such as {@code Drawings} estimates it.
  */
 public final class HeapShare {
     private static final RateLimitedLog log =

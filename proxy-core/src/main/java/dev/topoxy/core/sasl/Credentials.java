@@ -33,6 +33,9 @@ import org.slf4j.LoggerFactory;
  * <p>A candidate that follows a failure is only tried on the brokers that have failed, and at most one is made in
  * {@link #RENEWAL_PAUSE}. So a broker that rejects everything neither disturbs the connections to other brokers, nor
  * floods a KDC or token endpoint.
+ *
+ * <p>If a {@code client.properties} gets other {@code bootstrap.servers} or another {@code security.protocol}, its
+ * credentials are meant for other brokers or for TLS, and are not used before a restart or a reload.
  */
 public final class Credentials {
 

@@ -16,6 +16,8 @@ import org.apache.kafka.common.security.JaasUtils;
 /**
  * The JVM's static JAAS configuration, usually from {@code -Djava.security.auth.login.config}. A Kafka client without
  * {@code sasl.jaas.config} uses its section {@code KafkaClient}.
+ *
+ * <p>A file with several login modules in that section is not read again.
  */
 public final class JaasFile {
 

@@ -35,6 +35,10 @@ import org.apache.kafka.common.security.scram.internals.ScramSaslClient;
  * Creates SASL tokens for any mechanism, with the classes that Kafka's Java client uses for the same settings.
  *
  * <p>Thread-safe. All methods may block, for example on a KDC. Their exceptions have a message for the user.
+ *
+ * <p>Kafka's login code does not renew tickets that last a minute or less, unless
+ * {@code sasl.kerberos.min.time.before.relogin} is lower. The proxy then gets a new ticket only after an authentication
+ * has failed.
  */
 public final class JaasLogin implements AutoCloseable {
 

@@ -37,6 +37,8 @@ import org.apache.kafka.common.protocol.ApiMessage;
  * <p>Each call tries all IP addresses of all brokers at once, and blocks. It has an event loop of its own, so that it can
  * run before the proxy opens any port. It does not authenticate.
  *
+ * <p>For readiness, the proxy only opens a connection if no relayed connection has had a response for ten seconds.
+ *
  * @param name identifies the settings in errors, such as {@code "cluster main"}
  * @param tls TLS settings; empty for plaintext connections
  * @param timeout how long the brokers may be silent. It starts again for a broker that has refused the first TLS handshake

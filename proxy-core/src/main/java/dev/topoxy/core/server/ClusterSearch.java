@@ -26,6 +26,9 @@ import java.util.stream.Stream;
  * search sends a request on each open connection, and connects to each broker and bootstrap server. It gives up when
  * Kafka's Java client would return to its bootstrap servers (KIP-899, KIP-1102): at once if all brokers refuse
  * connections, and otherwise after one of that client's timeouts. Apart from {@link #request}, runs on one event loop.
+ *
+ * <p>These timeouts are the defaults of {@code request.timeout.ms} and
+ * {@code metadata.recovery.rebootstrap.trigger.ms}. They begin when a client first reaches the new cluster.
  */
 final class ClusterSearch {
 

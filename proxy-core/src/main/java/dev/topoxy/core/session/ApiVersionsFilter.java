@@ -35,6 +35,9 @@ import org.slf4j.LoggerFactory;
  *       would be left, nothing is removed, because monitoring must never make a client fail.
  *   <li>All other APIs are advertised unchanged, even if kafka-clients does not know them.
  * </ul>
+ *
+ * <p>If a client uses a hidden version anyway, the proxy closes the connection if it has to change the request or its
+ * response. Otherwise it relays the request, and the application has the status {@code unknown}.
  */
 final class ApiVersionsFilter implements Filter<ApiVersionsRequestData, ApiVersionsResponseData> {
 

@@ -10,6 +10,10 @@
  * connection or stops making progress. Whatever ends a session, the client still gets the responses that the proxy has
  * received ({@code LingeringClose}). These responses are dropped if the client has disconnected, if the client does not
  * read, or if memory is short. They are also dropped if a filter is still waiting for the broker.
+ *
+ * <p>A response is forwarded as it arrives, and {@code ChunkJoiner} forwards a small frame in one piece. The rewriter
+ * for Fetch, {@code NodeEndpointsRewriter}, skips the records. If the monitor runs, its {@code Recorder} and the
+ * rewriter share one {@code FieldReader}, so the response is parsed once.
  */
 @NullMarked
 package dev.topoxy.core.session;

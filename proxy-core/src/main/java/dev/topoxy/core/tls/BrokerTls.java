@@ -10,7 +10,15 @@ import java.util.List;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLEngine;
 
-/** Provides TLS for connections to brokers. Reloads the key and certificate files when they change. Thread-safe. */
+/**
+ * Provides TLS for connections to brokers. Reloads the key and certificate files when they change. Thread-safe.
+ *
+ * <p>Detecting that a broker needs the JDK's TLS causes five failed handshakes at the broker, and is repeated about
+ * once an hour. After any single failed handshake, no session with that broker is resumed for an hour.
+ *
+ * <p>Such a failure happens behind an SNI router that reads only the first packet, if the session ticket is large. The
+ * client then retries.
+ */
 public final class BrokerTls implements AutoCloseable {
 
     /** Decides whether changed files, which could be loaded, replace those in use. */

@@ -7,7 +7,14 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Loads each version of the TLS settings and files for brokers. Every version after the first must pass a check. */
+/**
+ * Loads each version of the TLS settings and files for brokers. Every version after the first must pass a check.
+ *
+ * <p>The check uses a separate connection, and passes once one broker has responded on it. It is repeated every ten
+ * seconds. A failure with a broker is logged as an error, and silence as a warning. A viewer, and a store on other
+ * brokers, only check their bootstrap servers. Relayed connections, the store and the queries switch together if they
+ * have the same settings. Open connections stay open.
+ */
 final class BrokerTlsLoader implements Reloadable.Loader<BrokerContexts> {
 
     private final BrokerTlsSource source;

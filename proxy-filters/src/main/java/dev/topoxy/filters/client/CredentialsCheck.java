@@ -35,6 +35,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Failed attempts can lock an account. So credentials that no broker has accepted get one attempt after each backoff,
  * until they change.
+ *
+ * <p>That backoff grows to about two minutes. A changed password, secret or keytab is tried within a minute.
  */
 final class CredentialsCheck {
 

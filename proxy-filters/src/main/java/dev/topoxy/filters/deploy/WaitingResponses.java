@@ -14,6 +14,9 @@ import org.jspecify.annotations.Nullable;
  * Builds the StreamsGroupHeartbeat responses that the proxy sends in place of the broker while it holds back a member's
  * join during a deployment. These responses tell the client that it is a member without tasks, until the member joins,
  * is rejected or leaves.
+ *
+ * <p>A waiting instance with {@code application.server} finds the old instances as the owners of keys, also for a store
+ * that they do not have. While they use the classic protocol, it sees no standbys.
  */
 final class WaitingResponses {
     /**

@@ -25,6 +25,12 @@ import java.util.Optional;
  * recorded, and from the times in this record. So any state can follow any other. For example, a deleted group is
  * stopped again as soon as a client joins it, or it has offsets.
  *
+ * <p>A deleted group is monitored for about five minutes, or up to an hour if a proxy or the brokers restart meanwhile.
+ * Ten minutes apply to a console consumer, a transient ksqlDB query, a short-lived consumer that never committed, and a
+ * short-lived group whose generated id was replaced by a newer one. The {@code file} and {@code kafka} stores then keep
+ * the timeline for a day, and the checkpoint for 14 days. A running application's former topics and rebalances expire
+ * after a week.
+ *
  * @param mayBeOlder whether the group may have run for any time before it was first seen
  * @param lastActive when the group last ran or committed
  * @param lastClient when a client was last seen for certain. A deletion before that time no longer counts.

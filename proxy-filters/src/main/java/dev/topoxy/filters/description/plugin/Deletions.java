@@ -27,6 +27,9 @@ import org.jspecify.annotations.Nullable;
  * <p>Example: a client deletes a group at 0 s, and the plugin fails to delete its description. The group is created
  * again at 10 s. The first heartbeat after 30 s repeats the deletion, unless a member has pushed a new description by
  * then.
+ *
+ * <p>If the proxy exits before a retry has succeeded, a plugin for Kafka 4.4 keeps the description of the earlier
+ * group, until someone deletes it in the plugin's storage.
  */
 final class Deletions {
 

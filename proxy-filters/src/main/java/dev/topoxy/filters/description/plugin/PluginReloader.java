@@ -30,6 +30,9 @@ import org.slf4j.LoggerFactory;
  *
  * <p>A store or plugin that works is only given up for a plugin that starts. Otherwise {@code start} fails with any
  * {@link StartPolicy}, so that the caller undoes the change.
+ *
+ * <p>If a sidecar's plugin has not started yet, a changed configuration is applied even if the plugin still fails, and
+ * the sidecar keeps retrying.
  */
 public final class PluginReloader implements AutoCloseable {
 

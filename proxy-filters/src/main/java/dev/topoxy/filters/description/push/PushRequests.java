@@ -36,6 +36,10 @@ import org.jspecify.annotations.Nullable;
  * Decides which members of one cluster's groups are asked to send ("push") their topology description. This class keeps
  * a {@link GroupPushState} for each group, and calls the store and the broker for the facts that it needs.
  * Thread-safe; no method blocks.
+ *
+ * <p>While two versions of an application run, the current description can switch once to the other version when a
+ * proxy restarts, unless {@code allow-safe} lets proxies see each member's version. With {@code allow-safe} but without
+ * {@code kafka.copy}, a plugin's unreadable description is not replaced meanwhile.
  */
 public final class PushRequests {
 

@@ -20,6 +20,9 @@ import org.jspecify.annotations.Nullable;
  * least 6 seconds.
  *
  * <p>Times are in milliseconds. Not thread-safe.
+ *
+ * <p>Each proxy that serves a member of the group reads the stored description every five minutes, and every 15 seconds
+ * in the minute after the group changes.
  */
 final class StoredDescription {
 

@@ -15,6 +15,10 @@ import org.apache.kafka.common.Uuid;
  * topology that have run, and the versions that Topoxy's review of a deployment has rejected. A description store reads
  * and writes this document as a whole. Immutable.
  *
+ * <p>If a later release has stored a document in a format that this one cannot read, the {@code kafka} store shows no
+ * descriptions for the group. The {@code file} store cannot store any, until the proxy is upgraded or the file is moved
+ * away.
+ *
  * @param groupId the group
  * @param lastSeen the last time at which the group is known to have been alive; the group may have been alive later
  * @param versions the descriptions that members have sent ("pushed"), in the order of {@link VersionLists}. The list is

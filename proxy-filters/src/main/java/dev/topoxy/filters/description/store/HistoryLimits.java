@@ -11,6 +11,9 @@ import org.slf4j.event.Level;
 /**
  * Adds versions to the history of a group's topology descriptions, and drops the oldest versions when the history has
  * too many versions or too many bytes. Logs the dropped versions.
+ *
+ * <p>Partial and published topologies have a separate history of the same length. Unless {@code history} is 1, a store
+ * also keeps the last three rejected deployments.
  */
 public final class HistoryLimits {
 

@@ -15,6 +15,8 @@ import java.util.stream.Stream;
  * The rules for the order and the numbers of a history's versions. Each list starts with the version that became current
  * last, and versions are numbered in the order in which they first ran. So after A, B, C and B, the list is B, C, A, with
  * the numbers 2, 3 and 1.
+ *
+ * <p>A version that is waiting to be deployed is shown with the next free number.
  */
 final class VersionLists {
 

@@ -13,6 +13,9 @@ import org.jspecify.annotations.Nullable;
  * Tells whether the writes of a description store fail. An outage begins with a failed write, and ends when a test write
  * succeeds, because the next real write may be days away. Test writes are only made during an outage, on a thread of their
  * own. An outage is only reported, and keeps no real write from being tried. Thread-safe.
+ *
+ * <p>Test writes are retried with a backoff of up to 15 seconds. The {@code file} store is also unavailable while a
+ * read or write has taken more than 10 seconds.
  */
 public final class WriteOutage implements AutoCloseable {
 

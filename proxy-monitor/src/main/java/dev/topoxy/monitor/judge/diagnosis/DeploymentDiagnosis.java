@@ -12,6 +12,9 @@ import java.util.Optional;
 /**
  * Finds deployments that are waiting or were rejected. A deployment is a new version of an application with a changed
  * topology or group protocol.
+ *
+ * <p>The problem of a refused deployment ends after ten minutes without a retry, or when another changed version is
+ * reviewed.
  */
 final class DeploymentDiagnosis {
 

@@ -19,6 +19,9 @@ import java.util.stream.Stream;
  * <p>For example, transactions are aborted at 0 s, 30 s and 60 s, which is a loop. The next round is expected after the
  * longest recent pause, at 90 s, and is overdue 45 s later, at 135 s. For restarts, the expected pause is doubled,
  * because platforms such as Kubernetes back off between restarts.
+ *
+ * <p>If the application fetches but never commits, the problem names the first uncommitted offset, and a command that
+ * reads the records there.
  */
 final class FailureLoop {
 

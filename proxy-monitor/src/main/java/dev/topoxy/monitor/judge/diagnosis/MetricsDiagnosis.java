@@ -27,7 +27,11 @@ import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/** Finds problems in the metrics that the clients of an application report. */
+/**
+ * Finds problems in the metrics that the clients of an application report.
+ *
+ * <p>Dropped records are reported if there are at least 100 in all, 10 in the last minute, and 0.1 % of the input.
+ */
 final class MetricsDiagnosis {
 
     /** The fraction of the dropped records that counts as "nearly all". */

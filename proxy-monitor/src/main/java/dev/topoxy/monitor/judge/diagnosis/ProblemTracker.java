@@ -41,6 +41,8 @@ import java.util.stream.Stream;
  * monitor's saved state, and no new start is announced. The problem is refuted as soon as a member runs or the lag is
  * zero. If it is neither refuted nor found again, it is forgotten about an hour after it was last found. A
  * forgotten problem is no longer reported, but is not said to have ended.
+ *
+ * <p>A problem that has ended while no proxy was running ends in the timeline when it was last seen.
  */
 public final class ProblemTracker {
 

@@ -5,6 +5,8 @@
  *
  * <p>To add a risk, add a {@link dev.topoxy.monitor.judge.risk.Risk.Kind}, a rule, an entry in {@code docs/risks.md},
  * and a test that shows the loss with a real broker.
+ *
+ * <p>The settings of an application's topics are read again every minute, and their sizes every ten minutes.
  */
 @NullMarked
 package dev.topoxy.monitor.judge.risk;

@@ -19,6 +19,9 @@ import java.util.Optional;
  * another, so the sums over all its partitions decide. The monitor saves this record by its component names, so do not
  * rename them.
  *
+ * <p>If the lag has grown while the proxy was down or paused, the status can be {@code unknown} until the application
+ * has caught up.
+ *
  * @param peak the lag when the member's total lag was highest
  * @param trough the lag when the member's total lag last shrank after that peak; the peak if it has not shrunk
  * @param target the trough before that peak, until the member's lag has fallen below it; otherwise the peak

@@ -19,6 +19,12 @@ import org.apache.kafka.common.security.auth.SecurityProtocol;
  * Wraps Topoxy's own queries so that a partition, group or broker that does not respond only costs the applications
  * that need its answer. Each kind of query that goes to leaders or coordinators has its own {@link BatchIsolation}.
  * Thread-safe.
+ *
+ * <p>A key is left out of the queries after five seconds, or up to 13 while the brokers are slow, and its lag returns
+ * within about half a minute of the broker's recovery. Until the key at fault is found, the lag of the other stopped
+ * applications in its batch can be unknown. A response that is larger than 3 % of the heap counts as no response. Share
+ * groups and applications that use no proxy need more requests, and so quicker brokers. A start is slowest with SASL or
+ * without a description store.
  */
 public final class IsolatedQueries implements BrokerQueries, AutoCloseable {
 

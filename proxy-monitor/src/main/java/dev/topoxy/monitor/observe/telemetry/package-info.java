@@ -13,6 +13,8 @@
  *
  * <p>The metrics of share consumers, and of consumers that call {@code assign()}, are not decoded. They are only
  * forwarded to an OpenTelemetry collector.
+ *
+ * <p>A member's metrics end when it has been silent or gone, and has pushed nothing, for 20 seconds.
  */
 @NullMarked
 package dev.topoxy.monitor.observe.telemetry;

@@ -9,6 +9,9 @@ import java.util.stream.IntStream;
 /**
  * The lag of an application during the last day, as the highest value in each five minutes. Unknown values are NaN.
  * Immutable.
+ *
+ * <p>The page's chart has a sample every 10 seconds for the last hour. For earlier times, and those before the last
+ * restart, it shows the highest lag of each five minutes as dashed steps.
  */
 public final class DayOfLag {
 

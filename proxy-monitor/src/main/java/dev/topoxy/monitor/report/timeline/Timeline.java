@@ -14,6 +14,9 @@ import java.util.stream.Collectors;
  * The events of one application during the last day, such as rebalances, errors and problems. Adding an event that the
  * timeline already has changes nothing, so the timelines of several proxies can be merged any number of times.
  *
+ * <p>If the clocks of the proxies' hosts differ by minutes, events are out of order, and {@code stream_time_ahead}
+ * compares with a wrong clock, which its text mentions.
+ *
  * @param events oldest first
  * @param omittedUntil time of the latest event that was dropped for lack of room, or {@link Instant#EPOCH}
  */

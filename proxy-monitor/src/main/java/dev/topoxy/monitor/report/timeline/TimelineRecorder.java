@@ -23,6 +23,8 @@ import java.util.stream.Stream;
  * Maintains the timeline of each application of a cluster. After every diagnosis, the recorder adds the application's
  * events and problems to the timeline. It also triggers the saving of the timelines, and returns them for display.
  * Thread-safe.
+ *
+ * <p>The newest events can still change for about 20 seconds, while the monitor learns more about them.
  */
 public final class TimelineRecorder {
 

@@ -21,6 +21,9 @@ import org.apache.kafka.common.config.SaslConfigs;
 /**
  * The {@code client.sasl.*} settings of a store, which are renewed like the credentials of the cluster.
  *
+ * <p>A client with settings of its own, such as {@code producer.sasl.jaas.config}, rereads its config providers when a
+ * broker rejects it, but can keep a rejected token or ticket.
+ *
  * @param written the client settings, in which variables are not replaced yet
  */
 record StoreLogin(Map<String, String> written, ClientPlugins plugins) implements LoginSettings.Renewable.Source {

@@ -18,6 +18,10 @@ import org.apache.kafka.common.config.TopicConfig;
 /**
  * The commands that give a topic of the {@code kafka} description store the settings with which Topoxy would have
  * created it. Like the commands of problems, they take the brokers and the login from the shell's variables.
+ *
+ * <p>The suggested command omits {@code segment.ms} and {@code max.compaction.lag.ms} unless Topoxy has AlterConfigs on
+ * the topic to validate them. According to Amazon's documentation, MSK Serverless and MSK Express allow no low values,
+ * and Express starts compaction only at 256 MB.
  */
 final class TopicAdvice {
 

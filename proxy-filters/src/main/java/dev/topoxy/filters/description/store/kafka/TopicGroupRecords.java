@@ -26,6 +26,9 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Earlier Topoxy releases skip the keys of these records. A proxy remembers only the position of each record, and
  * fetches the record when it is needed.
+ *
+ * <p>If the topic has checkpoints of more groups than a sidecar can index in its heap, each sidecar that starts deletes
+ * only some of the expired checkpoints and timelines. A viewer with a larger heap deletes the rest.
  */
 final class TopicGroupRecords implements GroupRecords {
 

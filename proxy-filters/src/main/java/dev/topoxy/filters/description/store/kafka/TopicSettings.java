@@ -34,6 +34,9 @@ import org.apache.kafka.common.serialization.StringSerializer;
  * The settings of one topic of the {@code kafka} description store, and of the admin client, producer and consumer that
  * use the topic. The settings are parsed from {@code plugin.config}.
  *
+ * <p>The request timeout is 6 seconds for the store's producer, and 15 seconds for its other clients.
+ * {@code client.request.timeout.ms} overrides both.
+ *
  * @param purpose what the topic contains
  * @param teams the topic's name, and the topics of the teams that a viewer reads besides
  * @param partitions the number of partitions if the topic is created

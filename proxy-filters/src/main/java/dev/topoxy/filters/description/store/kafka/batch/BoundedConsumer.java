@@ -28,6 +28,9 @@ import org.apache.kafka.common.requests.FetchResponse;
  * <p>A consumer has no setting for this. So this class wraps the consumer's network client by reflection, and replaces
  * the batches of each Fetch response. The consumer only looks at a response after the network client's poll has
  * returned.
+ *
+ * <p>A record may decompress to a tenth of the heap, but at least to 9 MiB and at most to 128 MiB. A history that does
+ * not fit into the heap cannot be read.
  */
 public final class BoundedConsumer {
 
