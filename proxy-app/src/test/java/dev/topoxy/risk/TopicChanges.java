@@ -222,6 +222,16 @@ final class TopicChanges {
                 app -> remember(app.in().groupByKey(), Materialized.as(store)));
     }
 
+    /** Returns an application that reads every record, but whose store only changes with the first round of them. */
+    static Case withQuietStore() {
+        return new Case(
+                "quiet",
+                raise(IN, STOPS),
+                delete(IN, STOPS),
+                app -> remember(
+                        app.in().filter((key, round) -> round.equals("1")).groupByKey(), seen()));
+    }
+
     private static Change raise(String topic, Outcome outcome) {
         return new Change(topic, false, outcome, outcome);
     }

@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
@@ -156,34 +157,38 @@ class TopicChangesIT extends TopicChangeTrials {
             Reply reply = topic(orphan, "--delete");
             assertThat(reply.exitCode()).as("%s", reply).isZero();
         });
-        JsonNode audited = auditedRisks(first.id);
+        JsonNode audited = audit(first.id).path("risks");
         assertThat(audited.findValuesAsText("kind")).containsExactly("unused_topics");
         assertThat(audited.at("/0/topics/0").asText()).isEqualTo(orphan);
     }
 
     @Test
-    void an_audit_finds_the_changelog_that_a_classic_application_has_stopped_writing() throws Exception {
-        Case before = TopicChanges.withStore("per-key-count");
-        Trial first = new Trial(before, before.raise(), "classic");
-        start(List.of(first));
-        assertThat(auditedRisks(first.id)).isEmpty();
-        first.stop();
+    void an_audit_does_not_call_a_changelog_unused_because_it_has_stopped_growing() throws Exception {
+        Case quiet = TopicChanges.withQuietStore();
+        Trial trial = new Trial(quiet, quiet.raise(), "classic");
+        var input = new TopicPartition(trial.id + "-in", 0);
+        start(List.of(trial));
 
-        new Trial(TopicChanges.withStore("renamed"), before.raise(), "classic").start();
-        List.of("2", "3").forEach(round -> send(round, Stream.of(first.id + "-in")));
+        List.of("2", "3", "4").forEach(round -> send(round, Stream.of(input.topic())));
+        long end = admin.listOffsets(Map.of(input, OffsetSpec.latest()))
+                .partitionResult(input)
+                .get()
+                .offset();
+        await("the newer records to be committed")
+                .untilAsserted(() -> assertThat(admin.listConsumerGroupOffsets(trial.id)
+                                .partitionsToOffsetAndMetadata()
+                                .get())
+                        .hasEntrySatisfying(
+                                input, commit -> assertThat(commit.offset()).isEqualTo(end)));
 
-        await("the changelog to be reported").untilAsserted(() -> {
-            JsonNode risks = auditedRisks(first.id);
-            assertThat(risks.findValuesAsText("kind")).containsExactly("unused_topics");
-            assertThat(risks.at("/0/topics"))
-                    .extracting(JsonNode::asText)
-                    .containsExactly(first.id + "-per-key-count-changelog");
-        });
+        JsonNode audited = audit(trial.id);
+        assertThat(audited.path("risks")).isEmpty();
+        assertThat(audited.path("notChecked").toString()).contains("unused_topics", trial.id + "-seen-changelog");
     }
 
-    private JsonNode auditedRisks(String id) throws IOException {
+    private JsonNode audit(String id) throws IOException {
         return AuditRun.of("--bootstrap-servers", cluster.bootstrap(), "--applications", id, "--format", "json")
                 .json()
-                .at("/applications/0/risks");
+                .at("/applications/0");
     }
 }

@@ -35,7 +35,6 @@ public class StubbedTopics implements FakeQueries, TopicQueries {
     public final Map<TopicPartition, Long> bytes = new HashMap<>();
 
     public final Map<TopicPartition, Long> ends = new HashMap<>();
-    public final Map<TopicPartition, Instant> newestTimestamps = new HashMap<>();
 
     /** The committed offsets of each group. */
     public final Map<TopicPartition, Optional<OffsetAndMetadata>> commits = new HashMap<>();
@@ -182,11 +181,6 @@ public class StubbedTopics implements FakeQueries, TopicQueries {
     @Override
     public Answers<TopicPartition, Long> offsets(Set<TopicPartition> partitions, Bound bound) {
         return ends.isEmpty() ? Answers.notAsked() : answer("ends", partitions, each -> ends.getOrDefault(each, 0L));
-    }
-
-    @Override
-    public Answers<TopicPartition, Optional<Instant>> newestTimestamps(Set<TopicPartition> partitions) {
-        return answer("newest", partitions, each -> Optional.ofNullable(newestTimestamps.get(each)));
     }
 
     @Override

@@ -90,7 +90,6 @@ final class BrokerAnswers {
     private final BrokerAnswerCache<Double> bytesPerOffset;
     private final ClusterWideQuery<Set<String>> allNames;
     private final ClusterWideQuery<Map<TopicPartition, Long>> allSizes;
-    private volatile Map<String, List<String>> silentChangelogs = Map.of();
 
     /**
      * The highest number of brokers that was seen. A small cluster is treated as a development cluster, and a broker
@@ -165,11 +164,6 @@ final class BrokerAnswers {
                     groups -> topic -> new Owner(
                             InternalTopicOwners.owner(topic, groups.keySet()).orElse(""), seesAll));
         });
-    }
-
-    /** Looks for {@link SilentChangelogs}. Only an audit does, because that searches every changelog. Blocks. */
-    void updateSilentChangelogs(List<RiskInspection> applications) {
-        silentChangelogs = SilentChangelogs.find(queries, applications);
     }
 
     /** Asks one broker after another, until one responds. Blocks. */
@@ -419,10 +413,6 @@ final class BrokerAnswers {
     /** Returns the topics of the cluster whose names look like those of the application's internal topics. */
     BrokerAnswer<Set<String>> topicsWithPrefix(String application) {
         return listsCluster ? topicsWithPrefix.get(application) : new BrokerAnswer.Unknown<>(SIDECAR);
-    }
-
-    List<String> silentChangelogs(String application) {
-        return silentChangelogs.getOrDefault(application, List.of());
     }
 
     BrokerAnswer<Owner> owner(String topic) {

@@ -82,7 +82,6 @@ public final class RiskChecks implements AutoCloseable {
         facts.updateRequestedTopics(questions.get());
         facts.update(questions.get());
         // The list of topics raises further questions.
-        facts.updateSilentChangelogs(inspections.get().toList());
         facts.updateOwners(questions.get());
         Set<String> borrowed =
                 inspections.get().flatMap(UnusedTopicRules::borrowedTopics).collect(Collectors.toSet());

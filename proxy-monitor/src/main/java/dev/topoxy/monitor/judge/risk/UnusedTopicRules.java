@@ -13,7 +13,6 @@ import dev.topoxy.monitor.observe.query.LogSettings;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -26,8 +25,8 @@ import java.util.stream.Stream;
  * topic. So a topic with a name that a developer has chosen is only reported if an earlier topology had it, or if Kafka
  * Streams has created it and no group has a longer id that fits the name.
  *
- * <p>Nothing at the brokers names the changelogs of a classic application. For one that uses no proxy, the rules only
- * report the {@link SilentChangelogs}, as a guess.
+ * <p>Nothing at the brokers names the changelogs of a classic application, so those of one that uses no proxy are not
+ * checked. That a changelog has stopped growing proves nothing: so does that of a store which remembers each key once.
  */
 final class UnusedTopicRules {
 
@@ -40,8 +39,7 @@ final class UnusedTopicRules {
 
     private static final BrokerAnswer.Why CLASSIC = BrokerAnswer.Why.of(
             UncheckedRisks.Cause.NOT_PROXIED,
-            "With the classic protocol, the brokers do not know which changelogs the running version uses."
-                    + " `topoxy audit` only finds those that have fallen silent.");
+            "With the classic protocol, the brokers do not know which changelogs the running version uses.");
 
     private UnusedTopicRules() {}
 
@@ -70,7 +68,7 @@ final class UnusedTopicRules {
 
     /** Returns the unused topics whose settings and owner the brokers have to be asked for. */
     static List<String> inDoubt(RiskInspection inspection) {
-        return Stream.concat(candidates(inspection).stream(), silent(inspection).stream())
+        return candidates(inspection).stream()
                 .filter(topic -> !isProven(inspection.application(), topic))
                 .toList();
     }
@@ -81,35 +79,19 @@ final class UnusedTopicRules {
         }
         inspection.need(
                 inspection.facts().topicsWithPrefix(inspection.application().name()), Kind.UNUSED_TOPICS);
-        Predicate<String> isLeftBehind = topic ->
-                !borrowed.contains(topic) && (isProven(inspection.application(), topic) || isOwn(inspection, topic));
-        List<String> unused =
-                candidates(inspection).stream().filter(isLeftBehind).toList();
-        if (!unused.isEmpty()) {
-            report(
-                    inspection,
-                    unused,
-                    "The running version does not use ",
-                    FindingText.of("Kafka Streams never deletes the internal topics of earlier versions."));
-        }
-        List<String> silent = silent(inspection).stream().filter(isLeftBehind).toList();
-        if (!silent.isEmpty()) {
-            report(
-                    inspection,
-                    silent,
-                    "The running version may no longer use ",
-                    FindingText.of("The application has processed newer records of all its inputs without writing"
-                            + " these topics. This is a guess, because a store that rarely changes looks the same."));
-        }
-        List<String> undecided = inspection.guessedChangelogs().stream()
-                .filter(topic -> !silent.contains(topic))
+        List<String> unused = candidates(inspection).stream()
+                .filter(topic -> !borrowed.contains(topic))
+                .filter(topic -> isProven(inspection.application(), topic) || isOwn(inspection, topic))
                 .toList();
-        if (!undecided.isEmpty()) {
-            inspection.omit(CLASSIC, undecided, Kind.UNUSED_TOPICS);
+        if (!unused.isEmpty()) {
+            report(inspection, unused);
+        }
+        if (!inspection.guessedChangelogs().isEmpty()) {
+            inspection.omit(CLASSIC, inspection.guessedChangelogs(), Kind.UNUSED_TOPICS);
         }
     }
 
-    private static void report(RiskInspection inspection, List<String> topics, String startOfTitle, FindingText why) {
+    private static void report(RiskInspection inspection, List<String> topics) {
         Application application = inspection.application();
         String size = inspection
                 .facts()
@@ -119,8 +101,9 @@ final class UnusedTopicRules {
                 .orElse("disk space");
         Risk risk = Risk.of(
                         Kind.UNUSED_TOPICS,
-                        startOfTitle + RiskText.topics(topics),
-                        why.evidence("They take " + size + ".")
+                        "The running version does not use " + RiskText.topics(topics),
+                        FindingText.of("Kafka Streams never deletes the internal topics of earlier versions.")
+                                .evidence("They take " + size + ".")
                                 .caution(Caution.NEEDED_FOR_ROLLBACK)
                                 .nextStep(
                                         "Run the command twice to see whether anybody still writes, and see docs/risks.md#delete-a-topic.")
@@ -143,36 +126,15 @@ final class UnusedTopicRules {
                 .filter(use -> use.role() != Role.LEFTOVER)
                 .map(Use::topic)
                 .collect(Collectors.toSet());
-        return namedAlike(inspection, used)
-                .filter(topic -> topics.hasAllChangelogs() || !InternalTopics.isChangelog(topics.application(), topic))
-                .toList();
-    }
-
-    /** Returns the changelogs of which nothing shows whether the running version uses them. Sorted. */
-    static List<String> unknownChangelogs(RiskInspection inspection) {
-        ApplicationTopics topics = inspection.topics();
-        if (topics.hasAllChangelogs() || !runsKnownVersion(inspection)) {
-            return List.of();
-        }
-        Set<String> used = Set.copyOf(topics.topics(any -> true));
-        return namedAlike(inspection, used)
-                .filter(topic -> InternalTopics.isChangelog(topics.application(), topic))
-                .toList();
-    }
-
-    private static List<String> silent(RiskInspection inspection) {
-        return inspection.facts().silentChangelogs(inspection.application().name());
-    }
-
-    /** Returns the topics other than {@code used} whose names fit internal topics of the application. Sorted. */
-    private static Stream<String> namedAlike(RiskInspection inspection, Set<String> used) {
         Application application = inspection.application();
         return inspection.facts().topicsWithPrefix(application.name()).value().stream()
                 .flatMap(Set::stream)
                 .filter(topic -> !used.contains(topic))
                 .filter(topic -> idBeforeGeneratedName(topic).stream().allMatch(application.name()::equals)
                         || wasInTopology(application, topic))
-                .sorted();
+                .filter(topic -> topics.hasAllChangelogs() || !InternalTopics.isChangelog(topics.application(), topic))
+                .sorted()
+                .toList();
     }
 
     private static Optional<String> idBeforeGeneratedName(String topic) {

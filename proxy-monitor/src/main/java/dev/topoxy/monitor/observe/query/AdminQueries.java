@@ -53,7 +53,7 @@ public final class AdminQueries implements BrokerQueries {
      * Limits the partitions in one ListOffsets request by timestamp. A broker searches them one after another, and must
      * finish before the request times out.
      */
-    static final int SEARCHES_PER_REQUEST = 1_000;
+    private static final int SEARCHES_PER_REQUEST = 1_000;
 
     private final AdminConnection connection;
 

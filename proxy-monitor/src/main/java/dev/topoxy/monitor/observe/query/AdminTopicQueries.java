@@ -2,7 +2,6 @@ package dev.topoxy.monitor.observe.query;
 
 import dev.topoxy.monitor.observe.query.BrokerQueries.Answers;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -15,7 +14,6 @@ import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.DescribeClusterOptions;
 import org.apache.kafka.clients.admin.GroupListing;
 import org.apache.kafka.clients.admin.LogDirDescription;
-import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.GroupType;
 import org.apache.kafka.common.Node;
@@ -101,18 +99,6 @@ record AdminTopicQueries(AdminQueries queries) implements TopicQueries {
         return queries.inBatches(topics, NAMES_PER_REQUEST, (admin, batch) -> {
             var result = admin.describeTopics(batch).topicNameValues();
             return name -> AdminQueries.future(result, name).thenApply(convert::apply);
-        });
-    }
-
-    @Override
-    public Answers<TopicPartition, Optional<Instant>> newestTimestamps(Set<TopicPartition> partitions) {
-        return queries.inBatches(partitions, AdminQueries.SEARCHES_PER_REQUEST, (admin, batch) -> {
-            var result = admin.listOffsets(
-                    batch.stream().collect(Collectors.toMap(each -> each, each -> OffsetSpec.maxTimestamp())));
-            return partition -> result.partitionResult(partition)
-                    .thenApply(info -> info.timestamp() < 0
-                            ? Optional.empty()
-                            : Optional.of(Instant.ofEpochMilli(info.timestamp())));
         });
     }
 

@@ -2,10 +2,8 @@ package dev.topoxy.monitor.observe.query;
 
 import dev.topoxy.monitor.observe.query.BrokerQueries.Answers;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import org.apache.kafka.common.GroupType;
 import org.apache.kafka.common.TopicPartition;
@@ -40,12 +38,6 @@ public interface TopicQueries {
         });
         return counts;
     }
-
-    /**
-     * Returns the highest timestamp in each partition that has records. Needs DESCRIBE on the topics, and brokers from
-     * 3.0.
-     */
-    Answers<TopicPartition, Optional<Instant>> newestTimestamps(Set<TopicPartition> partitions);
 
     /** Returns the ids of the brokers that run. */
     Answers<String, Set<Integer>> brokers();
