@@ -4,7 +4,6 @@ import static dev.topoxy.core.testkit.RelayAssertions.assertServes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.topoxy.core.address.BrokerAddressing;
 import dev.topoxy.core.address.HostPort;
@@ -21,9 +20,7 @@ import dev.topoxy.core.testkit.ScriptedBroker;
 import dev.topoxy.core.testkit.TestProxy;
 import dev.topoxy.core.testkit.Wire;
 import dev.topoxy.core.tls.TlsReloader;
-import io.netty.util.NetUtil;
 import java.net.InetAddress;
-import java.net.NetworkInterface;
 import java.net.ServerSocket;
 import java.util.Collections;
 import java.util.List;
@@ -268,10 +265,8 @@ class ProxyServerTest {
 
     @Test
     void a_port_that_cannot_be_bound_is_reported_with_the_reason() throws Exception {
-        NetworkInterface loopback = NetworkInterface.getByInetAddress(NetUtil.LOCALHOST6);
-        assumeTrue(loopback != null, "IPv6 is turned off");
-        // An address on the loopback interface that this machine does not have.
-        HostPort elsewhere = new HostPort("fe80::2%" + loopback.getIndex(), 19092);
+        // No machine has this address (RFC 5737).
+        HostPort elsewhere = new HostPort("192.0.2.1", 19092);
         ClusterSettings cluster = new ClusterSettings(
                 "c",
                 ListenSettings.plain(
