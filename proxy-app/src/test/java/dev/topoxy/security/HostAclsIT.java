@@ -179,7 +179,7 @@ class HostAclsIT {
                 .endsWith("exit 1");
         assertThat(doctorOfExposedGateway(login("bob"))).containsPattern("(?m)^no +host ACLs .*may not read");
         assertThat(doctorOfExposedGateway("")).containsPattern("(?m)^no +host ACLs .*no credentials");
-        assertThat(doctor()).containsPattern("unknown host ACLs .*\n.*Describe on the cluster");
+        assertThat(doctor()).containsPattern("unknown host ACLs .*Describe on the cluster");
     }
 
     @ParameterizedTest

@@ -46,8 +46,10 @@ record HostAclCheck(boolean isExposed) {
 
     DoctorFinding cannotCheck(String reason) {
         String text = "cannot check whether an ACL names a host: " + reason;
-        String fix = "run doctor with a --command-config whose principal has Describe on the cluster";
-        return isExposed ? DoctorFinding.no(SUBJECT, text, fix) : DoctorFinding.unknown(SUBJECT, text, fix);
+        String how = "run doctor with a --command-config whose principal has Describe on the cluster";
+        return isExposed
+                ? DoctorFinding.no(SUBJECT, text, how)
+                : DoctorFinding.unknown(SUBJECT, text + ". Before you serve other machines, " + how, "");
     }
 
     private static DoctorFinding finding(Collection<AclBinding> acls) {
