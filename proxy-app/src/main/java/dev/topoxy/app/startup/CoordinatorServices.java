@@ -16,11 +16,11 @@ import dev.topoxy.filters.description.store.FileTopologyStore;
 import dev.topoxy.filters.description.store.kafka.KafkaTopologyStore;
 import dev.topoxy.filters.support.Backoff;
 import dev.topoxy.filters.support.ModelClock;
-import dev.topoxy.filters.support.TaskQueue;
 import dev.topoxy.filters.support.TaskRunner;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
@@ -37,8 +37,8 @@ final class CoordinatorServices implements AutoCloseable {
     private final TopologyMetrics topologyMetrics;
     private final PluginReloader store;
     private final CoordinatorAssembly coordinator;
-    private final TaskQueue idQueries = TaskRunner.SYSTEM.newQueue("cluster-id");
 
+    private CompletableFuture<Void> idQueryStart = CompletableFuture.completedFuture(null);
     private int idQueryCount;
     private long nextIdQueryNanos = System.nanoTime();
 
@@ -90,10 +90,12 @@ final class CoordinatorServices implements AutoCloseable {
         Optional<FileTopologyStore> files = defaultFileStore(config)
                 .filter(each -> each.lacksClusterId() || !hasClients)
                 .filter(any -> ClusterIdQuery.isPossible(config.access(), config.upstream()));
-        if (files.isPresent() && idQueries.isIdle() && System.nanoTime() - nextIdQueryNanos >= 0) {
+        if (files.isPresent() && idQueryStart.isDone() && System.nanoTime() - nextIdQueryNanos >= 0) {
             nextIdQueryNanos =
                     System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(ID_QUERY_BACKOFF.delayMs(idQueryCount++));
-            idQueries.execute(() -> ClusterIdQuery.start(config.access(), files.get()::learnClusterId));
+            idQueryStart = CompletableFuture.runAsync(
+                    () -> ClusterIdQuery.start(config.access(), files.get()::learnClusterId),
+                    TaskRunner.SYSTEM.executor("cluster-id"));
         }
     }
 
@@ -117,7 +119,6 @@ final class CoordinatorServices implements AutoCloseable {
 
     @Override
     public void close() {
-        idQueries.close();
         store.close();
     }
 }
