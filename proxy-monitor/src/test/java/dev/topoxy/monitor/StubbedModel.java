@@ -15,6 +15,8 @@ import dev.topoxy.filters.group.StreamsGroups;
 import dev.topoxy.filters.support.ModelClock;
 import dev.topoxy.filters.support.TaskRunner;
 import dev.topoxy.monitor.judge.diagnosis.ProblemEvent;
+import dev.topoxy.monitor.judge.risk.ClientSettings;
+import dev.topoxy.monitor.judge.risk.RiskChecks;
 import dev.topoxy.monitor.model.application.TopologyWatcher;
 import dev.topoxy.monitor.model.application.TrafficSource;
 import dev.topoxy.monitor.model.application.WaitSource;
@@ -61,6 +63,7 @@ public final class StubbedModel {
     private Mode mode = Mode.GATEWAY;
     private LiveMetrics metrics = LiveMetrics.NONE;
     private boolean readsStoreGauges;
+    private boolean checksRisks;
     private DiscoveredGroups discovered = DiscoveredGroups.NONE;
     private Optional<TopologyHistory> history = Optional.empty();
     private int maxDescriptionBytes;
@@ -122,6 +125,11 @@ public final class StubbedModel {
 
     public StubbedModel readsStoreGauges(boolean value) {
         readsStoreGauges = value;
+        return this;
+    }
+
+    public StubbedModel checksRisks() {
+        checksRisks = true;
         return this;
     }
 
@@ -212,6 +220,10 @@ public final class StubbedModel {
                 declaredLimits);
     }
 
+    private RiskChecks riskChecks() {
+        return new RiskChecks("main", mode, fleet, brokers, any -> ClientSettings.NONE, groupsShare, runner);
+    }
+
     private record StubbedDeployments(
             Function<String, Optional<Deployment>> waiting, Function<String, TopologyChanges> allowed)
             implements KnownDeployments {
@@ -261,7 +273,7 @@ public final class StubbedModel {
             diagnostician = new Diagnostician(
                     "main",
                     snapshots,
-                    Optional.empty(),
+                    parts.checksRisks ? Optional.of(parts.riskChecks()) : Optional.empty(),
                     checkpoints,
                     catalog -> lineage.update(applications(), catalog),
                     parts.groupsShare,

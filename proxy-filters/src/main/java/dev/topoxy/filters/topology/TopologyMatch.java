@@ -99,11 +99,8 @@ public record TopologyMatch(List<String> conflicts, List<String> doubts) {
      * {@code topology.optimization} makes them use their input topic as the changelog.
      */
     private static Stream<String> usuallyLoggedStores(Subtopology subtopology) {
-        Set<String> names = subtopology.nodes().stream().map(Node::name).collect(Collectors.toSet());
         Set<String> stores = new TreeSet<>(TopologyNames.stores(List.of(subtopology)));
-        subtopology.nodes().stream()
-                .filter(node -> node.name().startsWith("KTABLE-SOURCE-") || names.contains(node.name() + "-source"))
-                .forEach(table -> stores.removeAll(TopologyNames.storesOf(table)));
+        stores.removeAll(TopologyNames.tableInputs(List.of(subtopology)).keySet());
         return stores.stream();
     }
 

@@ -1,6 +1,8 @@
 package dev.topoxy.filters.topology;
 
 import java.util.Collection;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -59,6 +61,24 @@ public final class TopologyNames {
 
     public static Set<String> stores(Collection<Subtopology> subtopologies) {
         return collect(nodes(subtopologies), TopologyNames::storesOf);
+    }
+
+    /**
+     * Returns the input topic of each store that {@code StreamsBuilder.table} has created, by the name of the store. With
+     * {@code topology.optimization}, that topic serves as the store's changelog.
+     */
+    public static Map<String, String> tableInputs(Collection<Subtopology> subtopologies) {
+        Map<String, String> inputsByProcessor = new HashMap<>();
+        nodes(subtopologies)
+                .forEach(node -> node.successors().stream()
+                        .filter(next ->
+                                next.startsWith("KTABLE-SOURCE-") || node.name().equals(next + "-source"))
+                        .forEach(table -> sourceTopicsOf(node).forEach(topic -> inputsByProcessor.put(table, topic))));
+        Map<String, String> inputs = new HashMap<>();
+        nodes(subtopologies)
+                .forEach(node -> Optional.ofNullable(inputsByProcessor.get(node.name()))
+                        .ifPresent(topic -> storesOf(node).forEach(store -> inputs.put(store, topic))));
+        return inputs;
     }
 
     /** Returns the topics that a node reads or writes. Empty if the description names none, as for a dynamic sink. */

@@ -122,6 +122,10 @@ public final class Diagnostician {
         return problems;
     }
 
+    public Optional<RiskChecks> riskChecks() {
+        return risks;
+    }
+
     public DiagnosisHealth health() {
         return health;
     }

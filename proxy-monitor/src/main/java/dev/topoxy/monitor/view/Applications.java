@@ -5,6 +5,7 @@ import dev.topoxy.filters.coordinator.version.GroupCatalog;
 import dev.topoxy.monitor.judge.diagnosis.Problem.Kind;
 import dev.topoxy.monitor.model.application.Application;
 import dev.topoxy.monitor.observe.query.BrokerQueries;
+import dev.topoxy.monitor.observe.query.RequestedTopics;
 import dev.topoxy.monitor.observe.telemetry.ApplicationMetrics;
 import dev.topoxy.monitor.observe.telemetry.LiveMetrics;
 import dev.topoxy.monitor.observe.traffic.RejectedClient;
@@ -122,6 +123,14 @@ public final class Applications {
     /** Returns the queries that a user's request may send, or empty while monitoring is off. They are not restricted. */
     public Optional<BrokerQueries> brokers() {
         return brokers;
+    }
+
+    /** Returns the internal topics of a streams group, if the brokers have named them since the given time. */
+    Optional<RequestedTopics> requestedTopics(String name, Instant since) {
+        return diagnosis
+                .filter(any -> groups.shows(name))
+                .flatMap(Diagnostician::riskChecks)
+                .flatMap(checks -> checks.requestedTopics(name, since));
     }
 
     /** Returns whether this proxy learns what other proxies see. */

@@ -124,21 +124,13 @@ public final class TopicDirectory {
     }
 
     private TopicCollector topologyOf(String name) {
-        TopicCollector collector = new TopicCollector(name);
-        return description(name)
-                .map(summary -> withStoredOutputs(name, collector.described(summary)))
-                .or(() ->
-                        partialTopology(name).map(topology -> collector.observed(topology, groups.topologyState(name))))
-                .or(() -> groups.seenTopics(name).map(collector::assigned))
-                .orElse(collector);
-    }
-
-    private TopicCollector withStoredOutputs(String name, TopicCollector collector) {
-        return groups.current(name)
-                .filter(version -> version.origin() == DescriptionVersion.Origin.PUBLISHED)
-                .flatMap(any -> partialTopology(name))
-                .map(collector::storedOutputs)
-                .orElse(collector);
+        Optional<TopologySummary> description = description(name);
+        TopicCollector collector = TopicCollector.ofTopology(name, groups, description, () -> partialTopology(name));
+        description
+                .flatMap(summary -> applications.requestedTopics(name, summary.storedAt()))
+                .ifPresent(requested ->
+                        collector.allChangelogs(requested.changelogs().keySet()));
+        return collector;
     }
 
     private ApplicationTopics withTraffic(String name, TopicCollector collector) {

@@ -7,6 +7,7 @@ import dev.topoxy.filters.topology.TopicFlow;
 import dev.topoxy.filters.topology.TopologyNames;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription;
 
 /**
@@ -21,6 +22,7 @@ import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescri
  * @param writes topics that the application writes, without internal ones
  * @param internal internal topics, which the application both writes and reads
  * @param stores names of state stores, including global ones
+ * @param tableInputs the input topic of each source table, by the name of its store
  */
 public record TopologySummary(
         String digest,
@@ -33,6 +35,7 @@ public record TopologySummary(
         List<String> writes,
         List<String> internal,
         List<String> stores,
+        Map<String, String> tableInputs,
         TopicFlow flow) {
 
     public TopologySummary {
@@ -40,6 +43,7 @@ public record TopologySummary(
         writes = List.copyOf(writes);
         internal = List.copyOf(internal);
         stores = List.copyOf(stores);
+        tableInputs = Map.copyOf(tableInputs);
     }
 
     /**
@@ -61,6 +65,7 @@ public record TopologySummary(
                 internal.excludeFrom(TopologyNames.sinkTopics(description.subtopologies())),
                 internal.all().stream().sorted().toList(),
                 List.copyOf(TopologyNames.allStores(description)),
+                TopologyNames.tableInputs(description.subtopologies()),
                 TopicFlow.of(group, description));
     }
 }

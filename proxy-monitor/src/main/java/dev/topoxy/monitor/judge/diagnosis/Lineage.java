@@ -1,7 +1,6 @@
 package dev.topoxy.monitor.judge.diagnosis;
 
 import dev.topoxy.filters.coordinator.version.GroupCatalog;
-import dev.topoxy.filters.coordinator.version.ObservedTopologyState;
 import dev.topoxy.filters.support.LegalTopicNames;
 import dev.topoxy.monitor.model.topic.ApplicationTopics;
 import dev.topoxy.monitor.model.topic.TopicCollector;
@@ -73,13 +72,11 @@ public final class Lineage {
     }
 
     private void collect(String application) {
-        TopicCollector collector = new TopicCollector(application);
-        ObservedTopologyState state = groups.topologyState(application);
-        TopicCollector known = groups.cachedTopology(application)
-                .map(collector::described)
-                .or(() -> state.topology().map(topology -> collector.observed(topology, state)))
-                .or(() -> groups.seenTopics(application).map(collector::assigned))
-                .orElse(collector);
+        TopicCollector known = TopicCollector.ofTopology(
+                application,
+                groups,
+                groups.cachedTopology(application),
+                () -> groups.topologyState(application).topology());
         metrics.current(application).ifPresent(known::reported);
         ApplicationTopics used = known.collect();
         used.reads().forEach(topic -> add(application, Direction.CONSUMED, topic));

@@ -40,6 +40,18 @@ public record Impact(Outcome outcome, String reason, List<Condition> conditions)
                 .toList());
     }
 
+    /** Like {@link #worst}, with the reasons of all impacts that break the application. A stop must not hide a loss. */
+    static Impact together(List<Impact> impacts) {
+        Impact worst = worst(impacts);
+        return worst.outcome.breaks()
+                ? worst.outcome.because(impacts.stream()
+                        .filter(each -> each.outcome.breaks())
+                        .sorted(Comparator.comparing(Impact::outcome))
+                        .map(Impact::reason)
+                        .collect(Collectors.joining(" ")))
+                : worst;
+    }
+
     /** Returns this impact with other conditions, unless the application is not fine anyway. */
     Impact provided(List<Condition> all) {
         return outcome == Outcome.FINE ? new Impact(outcome, reason, all) : this;

@@ -35,7 +35,7 @@ public sealed interface TopicChange {
 
     /** Returns the worst that the change does to any of an application's uses of the topic. */
     default Impact impactOn(TopicUser user, BrokerFacts facts, Set<Condition.Name> confirmed) {
-        Impact worst = Impact.worst(user.topics().usesOf(topic()).stream()
+        Impact worst = Impact.together(user.topics().usesOf(topic()).stream()
                 .map(use -> use.source() == Source.GUESSED
                         ? UNKNOWN.because("Only a name links it to the topic. Look for the topic in its code.")
                         : impactOn(use, user, facts))
@@ -62,9 +62,14 @@ public sealed interface TopicChange {
 
         @Override
         public Stream<String> needsPartitionsOf(TopicUser user) {
-            return user.topics().uses().stream()
+            Stream<String> used = user.topics().uses().stream()
                     .filter(use -> use.role().isRead() || use.role().isInternal())
                     .map(Use::topic);
+            // A forecast also needs to know that the changelog of a store does not exist.
+            Stream<String> changelogs = user.topology().stream()
+                    .flatMap(known -> known.topics().stream())
+                    .filter(name -> InternalTopics.isChangelog(user.name(), name));
+            return Stream.concat(used, changelogs);
         }
 
         @Override

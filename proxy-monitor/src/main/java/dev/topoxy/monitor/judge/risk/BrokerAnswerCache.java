@@ -7,6 +7,7 @@ import dev.topoxy.monitor.judge.risk.UncheckedRisks.Cause;
 import dev.topoxy.monitor.observe.query.BrokerQueries;
 import dev.topoxy.monitor.observe.query.BrokerQueries.Answers;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -83,6 +84,15 @@ final class BrokerAnswerCache<V> {
                         .or(share::shortage)
                         .map(reason -> BrokerAnswer.Why.of(Cause.UNANSWERED, reason))
                         .orElse(BrokerAnswer.Why.of(Cause.PENDING, "Topoxy has not asked the brokers yet.")));
+    }
+
+    /** Returns the answer for a key, unless it was asked for before the given time. */
+    Optional<V> askedSince(String key, Instant since) {
+        return Optional.ofNullable(entries.get(key))
+                .filter(entry -> !clock.instant()
+                        .minusNanos(clock.nanoTime() - entry.askedAt)
+                        .isBefore(since))
+                .flatMap(entry -> entry.fact.value());
     }
 
     /**

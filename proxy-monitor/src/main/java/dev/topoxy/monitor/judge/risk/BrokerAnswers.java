@@ -14,6 +14,7 @@ import dev.topoxy.monitor.observe.query.LogSettings;
 import dev.topoxy.monitor.observe.query.RequestedTopics;
 import dev.topoxy.monitor.observe.query.TopicQueries;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -408,6 +409,10 @@ final class BrokerAnswers {
      */
     BrokerAnswer<RequestedTopics> requestedTopics(String application) {
         return requestedTopics.get(application);
+    }
+
+    Optional<RequestedTopics> requestedTopics(String application, Instant since) {
+        return requestedTopics.askedSince(application, since);
     }
 
     /** Returns the topics of the cluster whose names look like those of the application's internal topics. */

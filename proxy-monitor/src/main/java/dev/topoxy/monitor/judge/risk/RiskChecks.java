@@ -13,9 +13,11 @@ import dev.topoxy.monitor.model.offset.OffsetBreak;
 import dev.topoxy.monitor.model.topic.ApplicationTopics;
 import dev.topoxy.monitor.observe.query.BrokerQueries;
 import dev.topoxy.monitor.observe.query.QueryBudget;
+import dev.topoxy.monitor.observe.query.RequestedTopics;
 import dev.topoxy.monitor.share.fleet.Fleet;
 import dev.topoxy.monitor.share.fleet.Mode;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -103,6 +105,11 @@ public final class RiskChecks implements AutoCloseable {
     /** Collects the topics that {@link #inspect} and {@link #report} need. Thread-safe; does not block. */
     public ApplicationTopics topicsOf(Application application) {
         return RiskInspection.topicsOf(application, facts);
+    }
+
+    /** Returns the internal topics of a streams group, if the cached answer is not older than the given time. Thread-safe. */
+    public Optional<RequestedTopics> requestedTopics(String application, Instant since) {
+        return facts.requestedTopics(application, since);
     }
 
     /**

@@ -1,8 +1,10 @@
 package dev.topoxy.monitor.model.topic;
 
+import dev.topoxy.filters.coordinator.version.GroupCatalog;
 import dev.topoxy.filters.coordinator.version.ObservedTopologyState;
 import dev.topoxy.filters.coordinator.version.SeenTopology;
 import dev.topoxy.filters.coordinator.version.TopologySummary;
+import dev.topoxy.filters.description.store.DescriptionVersion.Origin;
 import dev.topoxy.filters.group.Member;
 import dev.topoxy.filters.support.LegalTopicNames;
 import dev.topoxy.filters.topology.InternalTopics;
@@ -26,6 +28,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -42,6 +46,11 @@ public final class TopicCollector {
     private final SortedMap<String, Map<Role, Use>> uses = new TreeMap<>();
     private List<String> stores = List.of();
     private final Set<String> statelessInputs = new HashSet<>();
+    private Map<String, String> tableInputs = Map.of();
+
+    /** The changelogs that the stores of the description would have, but that the running version does not list. */
+    private Set<String> unlistedChangelogs = Set.of();
+
     private boolean isDescribed;
     private boolean hasPattern;
 
@@ -52,7 +61,35 @@ public final class TopicCollector {
         this.application = application;
     }
 
-    /** Adds a topology description. It does not show whether a store has a changelog, so each is assumed to have one. */
+    /**
+     * Starts with the best topology that is known of a group.
+     *
+     * @param running returns the topology that the traffic shows. It is not called for a pushed description.
+     */
+    public static TopicCollector ofTopology(
+            String name,
+            GroupCatalog groups,
+            Optional<TopologySummary> description,
+            Supplier<Optional<PartialTopology>> running) {
+        TopicCollector collector = new TopicCollector(name);
+        if (description.isEmpty()) {
+            return running.get()
+                    .map(topology -> collector.observed(topology, groups.topologyState(name)))
+                    .or(() -> groups.seenTopics(name).map(collector::assigned))
+                    .orElse(collector);
+        }
+        collector.described(description.get());
+        groups.current(name)
+                .filter(version -> version.origin() == Origin.PUBLISHED)
+                .flatMap(any -> running.get())
+                .ifPresent(collector::published);
+        return collector;
+    }
+
+    /**
+     * Adds a topology description. It does not show whether a store has a changelog, so each is assumed to have one
+     * unless {@link #allChangelogs} says otherwise.
+     */
     public TopicCollector described(TopologySummary summary) {
         Set<String> global = Set.copyOf(summary.flow().globalTopics());
         summary.reads()
@@ -67,6 +104,7 @@ public final class TopicCollector {
                 .filter(each -> each.stores().isEmpty())
                 .forEach(each -> statelessInputs.addAll(each.sources()));
         stores = summary.stores();
+        tableInputs = summary.tableInputs();
         isDescribed = true;
         hasPattern = summary.flow().hasPattern();
         hasAll(summary.storedAt(), Role.INPUT, Role.REPARTITION, Role.CHANGELOG);
@@ -74,14 +112,12 @@ public final class TopicCollector {
     }
 
     /** Adds the topology of an application without a description, and what the version before it has left behind. */
-    public TopicCollector observed(PartialTopology topology, ObservedTopologyState state) {
+    private TopicCollector observed(PartialTopology topology, ObservedTopologyState state) {
         addAll(topology.sourceTopics(), Role.INPUT, Source.OBSERVED);
         addAll(topology.globalTopics(), Role.GLOBAL_INPUT, Source.OBSERVED);
         addAll(topology.outputs(), Role.OUTPUT, Source.OBSERVED);
         addAll(topology.repartitionTopics(), Role.REPARTITION, Source.OBSERVED);
-        topology.changelogs().stream()
-                .filter(topic -> !uses.containsKey(topic))
-                .forEach(topic -> add(topic, Role.CHANGELOG, Source.OBSERVED));
+        topology.changelogs().forEach(this::changelog);
         stores = topology.stores(application);
         hasAll(state.since(), Role.INPUT, Role.REPARTITION);
         if (topology.changelogsComplete()) {
@@ -102,12 +138,7 @@ public final class TopicCollector {
 
     /** Adds the internal topics of a streams group. Its topology is at least as old as the tasks of its members. */
     TopicCollector requested(RequestedTopics topics, Membership membership) {
-        topics.changelogs()
-                .keySet()
-                .forEach(topic -> add(
-                        topic,
-                        InternalTopics.isChangelog(application, topic) ? Role.CHANGELOG : Role.TABLE_INPUT,
-                        Source.OBSERVED));
+        topics.changelogs().keySet().forEach(this::changelog);
         addAll(topics.repartitionTopics(), Role.REPARTITION, Source.OBSERVED);
         Instant since = membership.members().stream()
                 .map(Member::tasksChanged)
@@ -117,14 +148,40 @@ public final class TopicCollector {
         return this;
     }
 
-    /** Adds the outputs that were stored together with a published description. */
-    public TopicCollector storedOutputs(PartialTopology topology) {
-        topology.outputs().forEach(topic -> written(topic, Source.OBSERVED, Optional.empty()));
-        return this;
+    /** Adds what the traffic has shown of the version that a published description belongs to. */
+    private void published(PartialTopology running) {
+        running.outputs().forEach(topic -> written(topic, Source.OBSERVED, Optional.empty()));
+        if (running.changelogsComplete()) {
+            allChangelogs(running.changelogs());
+        }
+        if (running.classic()) {
+            // The classic protocol does not name the inputs that serve as changelogs.
+            tableInputs.forEach((store, input) -> {
+                if (unlistedChangelogs.contains(InternalTopics.changelog(application, store))) {
+                    add(input, Role.TABLE_INPUT, Source.DESCRIBED);
+                }
+            });
+        }
+    }
+
+    /**
+     * Adds the complete list of the changelogs of the described version, which may include inputs. Its other stores have no
+     * changelog.
+     */
+    public void allChangelogs(Collection<String> topics) {
+        topics.forEach(this::changelog);
+        unlistedChangelogs = stores.stream()
+                .map(store -> InternalTopics.changelog(application, store))
+                .collect(Collectors.toCollection(HashSet::new));
+        topics.forEach(unlistedChangelogs::remove);
+    }
+
+    private void changelog(String topic) {
+        add(topic, InternalTopics.isChangelog(application, topic) ? Role.CHANGELOG : Role.TABLE_INPUT, Source.OBSERVED);
     }
 
     /** Adds the topics of a group without any topology, such as plain consumers. */
-    public TopicCollector assigned(SeenTopology.Topics topics) {
+    private TopicCollector assigned(SeenTopology.Topics topics) {
         addAll(topics.inputs(), Role.INPUT, Source.OBSERVED);
         addAll(topics.outputs(), Role.OUTPUT, Source.OBSERVED);
         hasAll(Instant.MAX, Role.INPUT);
@@ -193,8 +250,18 @@ public final class TopicCollector {
                 application,
                 isDescribed,
                 completeSince.containsKey(Role.CHANGELOG),
-                uses.values().stream().flatMap(roles -> roles.values().stream()).toList(),
+                uses.values().stream()
+                        .flatMap(roles -> roles.values().stream())
+                        .filter(use -> !isRefuted(use))
+                        .toList(),
                 stores);
+    }
+
+    /** Returns whether a changelog was only assumed for a store, and this version neither lists nor uses it. */
+    private boolean isRefuted(Use use) {
+        return use.role() == Role.CHANGELOG
+                && unlistedChangelogs.contains(use.topic())
+                && (use.lastSeen().isEmpty() || isOver(Role.CHANGELOG, use.lastSeen()));
     }
 
     private void read(String topic, Optional<Instant> time) {

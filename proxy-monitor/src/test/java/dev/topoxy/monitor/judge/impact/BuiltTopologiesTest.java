@@ -339,11 +339,11 @@ class BuiltTopologiesTest {
         optimized.put(StreamsConfig.TOPOLOGY_OPTIMIZATION_CONFIG, StreamsConfig.OPTIMIZE);
         ClientTopology client = ClientTopology.of("shop", builder.build(optimized));
         TopicFlow flow = TopicFlow.of("shop", client.description());
+        List<String> changelogs = PartialTopology.of(client.joined()).changelogs();
+        TopicCollector topics = new TopicCollector("shop").described(summary(client, flow));
+        topics.allChangelogs(changelogs);
         TopicUser user = new TopicUser(
-                new TopicCollector("shop")
-                        .described(summary(client, flow))
-                        .traffic(snapshot())
-                        .collect(),
+                topics.traffic(snapshot()).collect(),
                 Optional.of(new DescribedTopology(
                         "shop",
                         flow,
@@ -354,7 +354,6 @@ class BuiltTopologiesTest {
                 backlog,
                 isChanging);
         TopicChange change = new TopicChange.AddPartitions("in", 8);
-        List<String> changelogs = PartialTopology.of(client.joined()).changelogs();
         Map<String, Integer> partitions = new HashMap<>();
         change.needsPartitionsOf(user).forEach(topic -> {
             boolean isMissing = InternalTopics.isChangelog("shop", topic) && !changelogs.contains(topic);
@@ -369,7 +368,8 @@ class BuiltTopologiesTest {
         List<String> reads = internal.excludeFrom(TopologyNames.allSourceTopics(client.description()));
         List<String> writes = internal.excludeFrom(
                 TopologyNames.sinkTopics(client.description().subtopologies()));
-        return new TopologySummary("", 0, NOW, 1, 0, 0, reads, writes, List.copyOf(internal.all()), List.of(), flow);
+        return new TopologySummary(
+                "", 0, NOW, 1, 0, 0, reads, writes, List.copyOf(internal.all()), List.of(), Map.of(), flow);
     }
 
     private Application snapshot() {

@@ -1,0 +1,154 @@
+package dev.topoxy.app.api;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.topoxy.app.drawing.Described;
+import dev.topoxy.filters.coordinator.version.TopologySummaryCache;
+import dev.topoxy.filters.description.store.DescriptionVersion;
+import dev.topoxy.filters.description.store.ObservedHistory;
+import dev.topoxy.filters.description.store.TopologyHistory;
+import dev.topoxy.filters.testkit.TestClient;
+import dev.topoxy.filters.topology.PartialTopology;
+import dev.topoxy.monitor.StubbedModel;
+import dev.topoxy.monitor.observe.query.CleanupPolicy;
+import dev.topoxy.monitor.observe.query.RequestedTopics;
+import dev.topoxy.monitor.observe.telemetry.LiveMetrics;
+import dev.topoxy.monitor.testkit.Clocks;
+import dev.topoxy.monitor.testkit.Heartbeats;
+import dev.topoxy.monitor.testkit.StubbedTopics;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData;
+import org.apache.kafka.common.message.StreamsGroupHeartbeatResponseData;
+import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription;
+import org.apache.kafka.streams.StreamsBuilder;
+import org.apache.kafka.streams.kstream.Materialized;
+import org.junit.jupiter.api.Test;
+
+/** Tests who is said to use a topic, where a description alone would give the wrong answer. */
+class TopicUsersApiTest extends AbstractApiTest {
+
+    private static final String CLUSTER = "/api/v1/clusters/main";
+    private static final String PRICES_CHANGELOG = "shop-prices-changelog";
+    private static final String COUNTS_CHANGELOG = "shop-counts-changelog";
+
+    private final StubbedTopics brokers = new StubbedTopics();
+
+    @Override
+    StubbedModel.Running startModel(TopologyHistory history, LiveMetrics metrics) {
+        return new StubbedModel(registry, Clocks.wall(InstantSource.system()))
+                .store(history, MAX_DESCRIPTION_BYTES, new TopologySummaryCache(heap.admin(), throttle))
+                .brokers(brokers)
+                .checksRisks()
+                .start();
+    }
+
+    /** Returns a topology with the source table {@code prices}, and the aggregation {@code counts}. */
+    private static StreamsGroupTopologyDescription withTable() {
+        StreamsBuilder builder = new StreamsBuilder();
+        builder.table("catalog", Materialized.as("prices"));
+        builder.stream("orders").groupByKey().count(Materialized.as("counts"));
+        return Described.pushed(builder.build().describe());
+    }
+
+    /** Lets a member run a task of {@code shop}, whose group coordinator names these changelogs. */
+    private void runWithChangelogs(String... changelogs) {
+        CleanupPolicy compact = CleanupPolicy.of(Map.of("cleanup.policy", "compact"));
+        brokers.requested.put(
+                "shop",
+                new RequestedTopics(
+                        Stream.of(changelogs).collect(Collectors.toMap(topic -> topic, any -> compact)), Set.of()));
+        Heartbeats.observe(
+                registry,
+                new StreamsGroupHeartbeatRequestData()
+                        .setGroupId("shop")
+                        .setMemberId("member")
+                        .setMemberEpoch(1)
+                        .setActiveTasks(List.of(new StreamsGroupHeartbeatRequestData.TaskIds()
+                                .setSubtopologyId("0")
+                                .setPartitions(List.of(0))))
+                        .setStandbyTasks(List.of())
+                        .setWarmupTasks(List.of()),
+                new StreamsGroupHeartbeatResponseData().setMemberEpoch(1).setHeartbeatIntervalMs(60_000),
+                TestClient.ALICE);
+        IntStream.range(0, 3).forEach(any -> model.diagnose());
+    }
+
+    /** Stores a published description of {@code shop}, with the topology that the traffic has shown. */
+    private void publish(StreamsGroupTopologyDescription description, PartialTopology running) {
+        Instant time = Instant.now().minusSeconds(60);
+        var published = DescriptionVersion.published(description, "pipeline", "member", time);
+        var version = DescriptionVersion.observed(running, Optional.of(published), "member", time);
+        store.replaceObserved("shop", ObservedHistory.NONE, ObservedHistory.NONE.withNext(version));
+    }
+
+    private static PartialTopology classic(List<String> inputs, List<String> changelogs) {
+        var subtopology = PartialTopology.Subtopology.reading("0", inputs, List.of());
+        return new PartialTopology(List.of(subtopology), changelogs, true, List.of(), List.of(), true);
+    }
+
+    private List<String> roles(String topic) throws Exception {
+        return json(CLUSTER + "/topics/" + topic).get("uses").findValuesAsText("role");
+    }
+
+    private JsonNode deletionOf(String topic) throws Exception {
+        return json(CLUSTER + "/topics/" + topic + "?ifDeleted=true").at("/change/impacts/0");
+    }
+
+    private List<String> search(String query) throws Exception {
+        return json(CLUSTER + "/search?query=" + query).findValuesAsText("name");
+    }
+
+    private void assertThatOnlyTheInputBacksUpTheTable() throws Exception {
+        assertThat(search("changelog")).containsExactly(COUNTS_CHANGELOG);
+        assertThat(roles(PRICES_CHANGELOG)).isEmpty();
+        assertThat(roles("catalog")).containsExactly("input", "table_input");
+        assertThat(deletionOf("catalog").get("reason").asText()).contains("input topic is missing", "only backup");
+        assertThat(deletionOf("orders").get("reason").asText()).doesNotContain("backup");
+        assertThat(deletionOf(COUNTS_CHANGELOG).get("outcome").asText()).isEqualTo("loses_state");
+    }
+
+    @Test
+    void the_group_coordinator_says_which_stores_of_a_pushed_description_have_a_changelog() throws Exception {
+        push("shop", new Uuid(1, 1), withTable());
+
+        runWithChangelogs("catalog", COUNTS_CHANGELOG);
+
+        assertThatOnlyTheInputBacksUpTheTable();
+    }
+
+    @Test
+    void the_traffic_says_so_for_the_published_description_of_a_classic_application() throws Exception {
+        publish(withTable(), classic(List.of("catalog", "orders"), List.of(COUNTS_CHANGELOG)));
+
+        assertThatOnlyTheInputBacksUpTheTable();
+    }
+
+    @Test
+    void a_table_with_a_changelog_of_its_own_does_not_need_its_input_as_a_backup() throws Exception {
+        publish(withTable(), classic(List.of("catalog", "orders"), List.of(COUNTS_CHANGELOG, PRICES_CHANGELOG)));
+
+        assertThat(roles("catalog")).containsExactly("input");
+        assertThat(roles(PRICES_CHANGELOG)).containsExactly("changelog");
+    }
+
+    @Test
+    void what_the_group_coordinator_has_said_about_an_earlier_version_hides_no_changelog() throws Exception {
+        push("shop", new Uuid(1, 1), Described.small("orders", "p", "unlogged", "out"));
+        runWithChangelogs();
+        assertThat(search("changelog")).isEmpty();
+
+        push("shop", new Uuid(1, 2), withTable());
+
+        assertThat(search("changelog")).containsExactly(COUNTS_CHANGELOG, PRICES_CHANGELOG);
+    }
+}
