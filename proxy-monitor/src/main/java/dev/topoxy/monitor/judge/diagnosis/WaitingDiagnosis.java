@@ -1,5 +1,7 @@
 package dev.topoxy.monitor.judge.diagnosis;
 
+import dev.topoxy.filters.group.GroupKind;
+import dev.topoxy.filters.group.Member;
 import dev.topoxy.monitor.judge.diagnosis.Problem.Kind;
 import dev.topoxy.monitor.model.application.Application;
 import dev.topoxy.monitor.model.expectation.DeclaredLimits;
@@ -52,12 +54,28 @@ final class WaitingDiagnosis {
         return partition.minimumBacklog().map(Backlog::stalled).orElse(DiagnosisTimeouts.WAITING.duration());
     }
 
-    private static boolean isAbandoned(Application application, String topic) {
+    private static boolean hasNoReader(Application application, GroupOffsets topic) {
         return application.hasLiveMembers()
                 && application.discovered().isEmpty()
-                && application.offsets().partitions().stream()
-                        .noneMatch(each ->
-                                each.topic().equals(topic) && (each.member().isPresent() || each.readElsewhere()));
+                && topic.partitions().stream().noneMatch(each -> each.member().isPresent() || each.readElsewhere());
+    }
+
+    /**
+     * Returns whether a member has kept running without a topic, which is therefore not just on its way to a new member.
+     * Kafka Streams hands out all of its inputs, so only plain consumers can abandon one.
+     */
+    private static boolean isAbandoned(Application application, GroupOffsets topic) {
+        return !application.membership().kind().equals(Optional.of(GroupKind.STREAMS))
+                && DiagnosisTimeouts.RESTART.hasPassed(topic.lastRead(), application.time())
+                && application.membership().members().stream()
+                        .filter(member -> application.stateOf(member).isAlive())
+                        .anyMatch(member -> !hasJustStarted(application, member));
+    }
+
+    private static boolean hasJustStarted(Application application, Member member) {
+        return application.memberHistory().runs().stream()
+                .filter(run -> run.member().equals(member.id()))
+                .anyMatch(run -> !DiagnosisTimeouts.RESTART.hasPassed(run.start(), application.time()));
     }
 
     private static Problem problem(Application application, GroupOffsets late, PartitionOffsets first) {
@@ -91,11 +109,23 @@ final class WaitingDiagnosis {
     }
 
     private static Optional<FindingText> obstacle(Application application, GroupOffsets late, String topic) {
-        FindingText abandoned = FindingText.of("No member reads this topic.")
-                .nextStep("If its consumer has ended, start it again. To retire the topic,"
-                        + " replace all instances or delete its offsets: see docs/problems.md#retire-a-topic.");
         return UnknownStatusReason.obstacle(application, late)
                 .map(FindingText::of)
-                .or(() -> Optional.of(abandoned).filter(any -> isAbandoned(application, topic)));
+                .or(() -> missingReader(
+                        application,
+                        application.offsets().only(each -> each.topic().equals(topic))));
+    }
+
+    private static Optional<FindingText> missingReader(Application application, GroupOffsets topic) {
+        if (!hasNoReader(application, topic)) {
+            return Optional.empty();
+        }
+        return Optional.of(
+                isAbandoned(application, topic)
+                        ? FindingText.of("No member reads this topic.")
+                                .nextStep("If its consumer has ended, start it again. To retire the topic, replace all"
+                                        + " instances or delete its offsets: see docs/problems.md#retire-a-topic.")
+                        : FindingText.of("Topoxy has not seen a running member read this topic.")
+                                .nextStep("Wait if instances are being replaced. Otherwise look at their logs."));
     }
 }

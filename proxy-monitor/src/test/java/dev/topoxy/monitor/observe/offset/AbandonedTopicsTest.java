@@ -9,6 +9,7 @@ import dev.topoxy.monitor.judge.diagnosis.Problem;
 import dev.topoxy.monitor.round.Verdict.Status;
 import dev.topoxy.monitor.testkit.LastingRecords;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Records keep coming in a topic whose last reader has gone. That is a problem, unless a deployment has dropped it. */
@@ -112,6 +114,23 @@ class AbandonedTopicsTest {
         world.run(180);
 
         expectAlarm(60);
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"CONSUMER", "STREAMS"})
+    void nobody_is_told_to_delete_the_offsets_of_a_topic_that_moves_to_a_new_member(GroupKind kind) {
+        SimulatedConsumer old = start(kind, CLICKS, ORDERS, MORE_ORDERS);
+        world.run(120);
+        old.stop();
+        world.run(300);
+        List<String> texts = new ArrayList<>();
+
+        world.start(List.of()).join(kind, Duration.ofSeconds(45), "clicks", "orders");
+        world.run(55, () -> world.problems().forEach(problem -> texts.add(problem.text())));
+
+        assertThat(texts)
+                .noneMatch(text -> text.contains("delete its offsets"))
+                .anyMatch(text -> text.contains("being replaced"));
     }
 
     @Test
