@@ -8,13 +8,16 @@ import dev.topoxy.app.http.AdminResponse;
 import dev.topoxy.app.http.HttpException;
 import dev.topoxy.app.http.Route;
 import dev.topoxy.core.limit.HeapSize;
+import dev.topoxy.filters.topology.InternalTopics;
 import dev.topoxy.monitor.model.topic.ApplicationTopics;
 import dev.topoxy.monitor.view.TopicDirectory;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.OptionalInt;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,8 +38,8 @@ record LineageApi(ClusterLookup clusters, Drawings drawings, long maxBytes) {
     /**
      * The external topics of an application.
      *
-     * @param writes the output topics; null if the application has no topology description and Topoxy has seen no
-     *     writes
+     * @param writes the output topics, and the internal topics that an application has as an input; null if the
+     *     application has no topology description and Topoxy has seen no writes
      * @param writesPartial true if the application has no topology description, so that {@code writes} only has the
      *     topics that Topoxy has seen it write so far
      */
@@ -46,8 +49,8 @@ record LineageApi(ClusterLookup clusters, Drawings drawings, long maxBytes) {
             @Nullable List<String> writes,
             @Nullable Boolean writesPartial) {
 
-        static Topics of(ApplicationTopics topics) {
-            List<String> writes = topics.writes();
+        static Topics of(ApplicationTopics topics, Set<String> inputs) {
+            List<String> writes = topics.writes(inputs);
             if (topics.isDescribed()) {
                 return new Topics(topics.application(), topics.reads(), writes, null);
             }
@@ -88,12 +91,19 @@ record LineageApi(ClusterLookup clusters, Drawings drawings, long maxBytes) {
                         || !each.reads().isEmpty()
                         || !each.writes().isEmpty())
                 .forEach(each -> {
-                    Topics topics = Topics.of(each);
+                    Topics topics = Topics.of(each, Set.of());
                     if (bytes.addAndGet(HeapSize.of(topics)) > maxBytes) {
                         throw new HttpException(503, "The lineage needs more memory than it may use. Raise -Xmx.");
                     }
                     applications.add(topics);
                 });
+        Set<String> borrowed = applications.stream()
+                .flatMap(each -> each.reads.stream())
+                .filter(InternalTopics::mayBelongToApplication)
+                .collect(Collectors.toSet());
+        applications.replaceAll(each -> borrowed.stream().anyMatch(topic -> topic.startsWith(each.group))
+                ? Topics.of(directory.of(each.group), borrowed)
+                : each);
         return new Lineage(applications, directory.skipped());
     }
 

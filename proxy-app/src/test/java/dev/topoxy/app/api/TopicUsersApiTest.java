@@ -151,4 +151,15 @@ class TopicUsersApiTest extends AbstractApiTest {
 
         assertThat(search("changelog")).containsExactly(COUNTS_CHANGELOG, PRICES_CHANGELOG);
     }
+
+    @Test
+    void a_changelog_is_in_the_lineage_once_another_application_reads_it() throws Exception {
+        push("shop", new Uuid(1, 1), withTable());
+
+        push("viewer", new Uuid(2, 1), Described.small(COUNTS_CHANGELOG, "p", "s", "report"));
+
+        JsonNode lineage = json(CLUSTER + "/lineage");
+        assertThat(texts(lineage.at("/applications/0/writes"))).containsExactly(COUNTS_CHANGELOG);
+        assertThat(texts(lineage.at("/applications/1/writes"))).containsExactly("report");
+    }
 }

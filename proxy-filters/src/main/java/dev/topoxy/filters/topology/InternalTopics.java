@@ -37,6 +37,11 @@ public final class InternalTopics {
                 || (topic.endsWith("-topic") && topic.contains(FOREIGN_KEY_JOIN));
     }
 
+    /** Returns whether a topic is named like a changelog or repartition topic of any application. */
+    public static boolean mayBelongToApplication(String topic) {
+        return topic.endsWith(CHANGELOG) || looksInternal(topic);
+    }
+
     public boolean contains(String topic) {
         return topics.contains(topic);
     }

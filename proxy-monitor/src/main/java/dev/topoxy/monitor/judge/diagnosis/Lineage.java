@@ -2,6 +2,7 @@ package dev.topoxy.monitor.judge.diagnosis;
 
 import dev.topoxy.filters.coordinator.version.GroupCatalog;
 import dev.topoxy.filters.support.LegalTopicNames;
+import dev.topoxy.filters.topology.InternalTopics;
 import dev.topoxy.monitor.model.topic.ApplicationTopics;
 import dev.topoxy.monitor.model.topic.TopicCollector;
 import dev.topoxy.monitor.observe.telemetry.ApplicationMetrics.Direction;
@@ -15,6 +16,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * Finds the applications that are downstream of a given application, and that are therefore delayed by its problems.
@@ -52,7 +54,13 @@ public final class Lineage {
     List<String> affectedBy(String application) {
         if (!isCollected) {
             isCollected = true;
-            applications.forEach(this::collect);
+            applications.forEach(name -> collect(name, Set.of()));
+            Set<String> borrowed = readersByTopic.keySet().stream()
+                    .filter(InternalTopics::mayBelongToApplication)
+                    .collect(Collectors.toSet());
+            applications.stream()
+                    .filter(name -> borrowed.stream().anyMatch(topic -> topic.startsWith(name)))
+                    .forEach(name -> collect(name, borrowed));
         }
         Set<String> affected = new LinkedHashSet<>();
         Deque<String> writers = new ArrayDeque<>(List.of(application));
@@ -71,7 +79,7 @@ public final class Lineage {
         return List.copyOf(affected);
     }
 
-    private void collect(String application) {
+    private void collect(String application, Set<String> inputs) {
         TopicCollector known = TopicCollector.ofTopology(
                 application,
                 groups,
@@ -80,7 +88,7 @@ public final class Lineage {
         metrics.current(application).ifPresent(known::reported);
         ApplicationTopics used = known.collect();
         used.reads().forEach(topic -> add(application, Direction.CONSUMED, topic));
-        used.writes().forEach(topic -> add(application, Direction.PRODUCED, topic));
+        used.writes(inputs).forEach(topic -> add(application, Direction.PRODUCED, topic));
     }
 
     private void add(String application, Direction direction, String topic) {

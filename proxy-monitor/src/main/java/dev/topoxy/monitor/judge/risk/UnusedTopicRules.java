@@ -62,8 +62,7 @@ final class UnusedTopicRules {
         Application application = inspection.application();
         return inspection.topics().uses().stream()
                 .map(Use::topic)
-                .filter(topic -> (topic.endsWith("-changelog") || InternalTopics.looksInternal(topic))
-                        && !application.isInternal(topic));
+                .filter(topic -> InternalTopics.mayBelongToApplication(topic) && !application.isInternal(topic));
     }
 
     /** Returns the unused topics whose settings and owner the brokers have to be asked for. */

@@ -6,6 +6,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -89,6 +90,15 @@ public record ApplicationTopics(
     /** Returns the topics that the application is known to write, without internal ones. */
     public List<String> writes() {
         return topics(Role.OUTPUT::equals);
+    }
+
+    /** Returns the {@link #writes}, and those of the internal topics that are among the given inputs of any application. */
+    public List<String> writes(Set<String> inputs) {
+        return Stream.concat(
+                        writes().stream(), topics(Role::isInternal).stream().filter(inputs::contains))
+                .distinct()
+                .sorted()
+                .toList();
     }
 
     /** Returns the writes that the application is seen to make although its description lacks them. */
