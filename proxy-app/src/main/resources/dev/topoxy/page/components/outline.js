@@ -71,7 +71,7 @@ function Topics({end: {here, there, step, verb, icon}, blocks, drawing, notes}) 
     const own = edges.filter(edge => edge[there] === id);
     const steps = own.flatMap(edge => find(drawing, edge[step] ?? '')?.step?.label ?? []);
     return html`
-      <${Item} key=${id} shape=${shape} icon=${stepIcon(icon)} note=${notes.shape(shape)} rate=${notes.edge(own[0])}
+      <${Item} key=${id} shape=${shape} icon=${stepIcon(icon)} note=${notes.shape(shape)} rate=${notes.flow(own, drawing)}
           use=${steps.length > 0 && `${verb} by ${listing(steps.map(label => readable(label, 40)))}`} inferred=${own[0].inferred} />`;
   });
 }

@@ -121,12 +121,17 @@ export class LiveNumbers {
     return {note: text, tone: critical ? 'critical' : latency >= OLD_MS ? 'warning' : ''};
   }
 
-  edge({topic, from}) {
-    const numbers = this.topics.get(topic);
+  /** Returns the flow along some edges at one side of a topic. Its rate belongs to all edges at that side together. */
+  flow(edges, drawing) {
+    const [{topic, from}] = edges;
     if (topic === undefined) {
       return undefined;
     }
+    const numbers = this.topics.get(topic);
     const reads = from.startsWith('t:');
+    if (drawing.edges.filter(edge => edge.topic === topic && edge.from.startsWith('t:') === reads).length > edges.length) {
+      return undefined;
+    }
     const perSecond = reads ? numbers?.inPerSecond : numbers?.outPerSecond;
     if (perSecond === undefined) {
       return this.measured ? {note: 'not reported', unknown: true, reads} : undefined;
@@ -191,7 +196,7 @@ export class ChangeNotes {
     return {};
   }
 
-  edge() {
+  flow() {
     return undefined;
   }
 }
@@ -225,7 +230,7 @@ export class LineageNotes {
     return {};
   }
 
-  edge() {
+  flow() {
     return undefined;
   }
 }

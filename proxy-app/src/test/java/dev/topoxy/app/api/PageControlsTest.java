@@ -67,6 +67,22 @@ class PageControlsTest extends AbstractPageTest {
     }
 
     @Test
+    void the_rate_of_a_topic_is_not_shown_on_each_of_the_sinks_that_write_it() throws Exception {
+        var twoSinks = new Subtopology(
+                "0",
+                List.of(
+                        new Source("source", Set.of("payments"), Set.of("left", "right")),
+                        new Sink("left", Optional.of("invoices"), Set.of()),
+                        new Sink("right", Optional.of("invoices"), Set.of())));
+        push("shop", new Uuid(1, 3), new StreamsGroupTopologyDescription(List.of(twoSinks), List.of()));
+        model.diagnose();
+
+        open(SHOP + "/topology", ".drawing .rate");
+
+        assertThat(textsOf(".drawing .rate")).singleElement().asString().doesNotContain("300");
+    }
+
+    @Test
     void the_exact_name_of_a_store_opens_the_store() {
         open("main", ".application-table");
         browser.type(".search input", "sums");

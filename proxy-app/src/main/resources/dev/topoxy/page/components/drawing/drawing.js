@@ -11,7 +11,7 @@ const SHAPES = {topic: Topic, store: Store, application: ApplicationShape};
  * @param selected id of the selected step, shape or task
  */
 export function Drawing({drawing, notes, selected}) {
-  const flows = drawing.edges.map(edge => edge.kind === 'store' ? undefined : notes.edge(edge));
+  const flows = drawing.edges.map(edge => edge.kind === 'store' ? undefined : notes.flow([edge], drawing));
   return html`
     <g class="drawing">
       ${drawing.frames.map(frame => html`<rect class="frame ${frame.kind === 'unknown' ? 'unplaced' : ''}" x=${frame.x}
