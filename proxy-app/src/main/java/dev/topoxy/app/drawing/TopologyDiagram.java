@@ -26,6 +26,7 @@ import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescri
 public final class TopologyDiagram {
 
     private static final String REPARTITION = "repartition topic";
+    private static final String DYNAMIC_SINK = "topic chosen per record";
 
     private final Diagram diagram;
     private final InternalTopics internal;
@@ -69,16 +70,24 @@ public final class TopologyDiagram {
 
     /**
      * Returns the diagram of a description, with the topics that the application is seen to write although the
-     * description lacks them. Their writers are unknown, so they are attached to a separate frame.
+     * description lacks them. If exactly one sink chooses its topic for each record, it is inferred to write them.
+     * Otherwise their writers are unknown, and they are attached to a separate frame.
      */
     public static Diagram of(StreamsGroupTopologyDescription description, List<String> observedOutputs) {
         Diagram diagram = of(description);
-        if (!observedOutputs.isEmpty()) {
-            OptionalInt frame = OptionalInt.of(diagram.frame(Frame.ofSubtopology(Frame.UNKNOWN)));
-            int writer = diagram.shape(Shape.unknownSteps(frame));
-            for (String topic : observedOutputs) {
-                diagram.line(writer, diagram.shape(Shape.observedOutput(topic)), Mark.NONE);
-            }
+        if (observedOutputs.isEmpty()) {
+            return diagram;
+        }
+        List<Shape> dynamicSinks = diagram.shapes().stream()
+                .filter(shape -> shape.note().equals(DYNAMIC_SINK))
+                .toList();
+        boolean isInferred = dynamicSinks.size() == 1;
+        int writer = diagram.shape(
+                isInferred
+                        ? dynamicSinks.get(0)
+                        : Shape.unknownSteps(OptionalInt.of(diagram.frame(Frame.ofSubtopology(Frame.UNKNOWN)))));
+        for (String topic : observedOutputs) {
+            diagram.line(new Diagram.Line(writer, diagram.shape(Shape.observedOutput(topic)), Mark.NONE, isInferred));
         }
         return diagram;
     }
@@ -167,7 +176,7 @@ public final class TopologyDiagram {
             return "topics by pattern";
         }
         if (TopologyNames.isDynamicSink(node)) {
-            return "topic chosen per record";
+            return DYNAMIC_SINK;
         }
         return "";
     }

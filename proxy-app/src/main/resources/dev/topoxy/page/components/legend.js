@@ -14,7 +14,7 @@ const ENTRIES = [
 ];
 
 const PARTIAL_ENTRIES = [
-  ['Inferred from names and their order', html`<path class="wire inferred" stroke-width="1.3" d="M2 9h38" />
+  ['Inferred, but not seen', html`<path class="wire inferred" stroke-width="1.3" d="M2 9h38" />
     <g class="guess" transform="translate(21 9)"><circle r="6.5" /><text y="3.5">?</text></g>`],
   ['In one of the subtopologies', html`<rect class="frame unplaced" x="2" y="1" width="38" height="16" rx="5" />`],
 ];

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.topoxy.app.drawing.Described;
 import java.util.List;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.streams.Topology;
 import org.junit.jupiter.api.Test;
 
 /** Tests the drawings of an application whose clients report a write to a topic that its description lacks. */
@@ -58,6 +59,24 @@ class ObservedOutputsApiTest extends AbstractApiTest {
         push("orders", new Uuid(1, 3), Described.small("payments", "p", "s", "third-out"));
 
         assertThat(observed("/drawing")).isEmpty();
+    }
+
+    @Test
+    void the_only_sink_that_chooses_its_topic_is_inferred_to_write_it() throws Exception {
+        Topology routing = new Topology()
+                .addSource("source", "payments")
+                .addSink("router", (key, value, context) -> "invoices", "source");
+        push("orders", new Uuid(1, 1), Described.pushed(routing.describe()));
+        model.diagnose();
+
+        JsonNode drawing = json(ORDERS + "/drawing");
+
+        assertThat(drawing.get("frames")).hasSize(1);
+        assertThat(drawing.get("edges"))
+                .filteredOn(edge -> edge.path("inferred").asBoolean())
+                .extracting(edge ->
+                        edge.get("fromStep").asText() + " " + edge.get("topic").asText())
+                .containsExactly("router invoices");
     }
 
     private String written() throws Exception {

@@ -59,7 +59,8 @@ export function Inferred({edge}) {
   const [[x0, y0], [x1, y1]] = edge.points.slice(-2);
   return html`
     <g class="guess" transform="translate(${(x0 + x1) / 2} ${(y0 + y1) / 2 - (edge.kind === 'store' ? 0 : 3)})">
-      <title>Inferred from names and their order. Publish the topology to be sure.</title>
+      <title>${edge.fromStep === undefined ? 'Inferred from names and their order. Publish the topology to be sure.'
+        : 'Inferred, because only this sink chooses its topic for each record.'}</title>
       <circle r="6.5" /><text y="3.5">?</text>
     </g>`;
 }
