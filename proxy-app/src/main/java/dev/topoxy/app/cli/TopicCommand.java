@@ -119,7 +119,7 @@ final class TopicCommand extends Command {
         if (users.hasUnknownWriter()) {
             text.add(INDENT + "A producer that Topoxy does not know has written the topic.");
         } else if (users.uses().isEmpty()) {
-            text.add(INDENT + "Topoxy knows no user.");
+            text.add(INDENT + "Topoxy can show no user. See what may be missing.");
         }
         TopicUsers.Change change = users.change();
         if (change != null) {

@@ -34,7 +34,7 @@ function Uses({users: {uses, hasUnknownWriter}, cluster, now}) {
         </li>`)}
     </ul>
     ${hasUnknownWriter && html`<p class="reason warning">A producer that Topoxy does not know has written the topic.</p>`}
-    ${!hasUnknownWriter && uses.length === 0 && html`<p class="reason">Topoxy knows no user.</p>`}`;
+    ${!hasUnknownWriter && uses.length === 0 && html`<p class="reason">Topoxy can show no user. See what may be missing.</p>`}`;
 }
 
 function Change({path, subject}) {

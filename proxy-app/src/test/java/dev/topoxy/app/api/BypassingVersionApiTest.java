@@ -81,6 +81,7 @@ class BypassingVersionApiTest extends AbstractApiTest {
         pushAndBypassReading("payments");
 
         assertThat(state()).isEqualTo("partial");
+        assertThat(json(groupPath("shop")).get("reason").asText()).contains("bypass Topoxy");
         assertThat(texts(json(CLUSTER + "/lineage").at("/applications/0/reads")))
                 .containsExactly("payments");
 

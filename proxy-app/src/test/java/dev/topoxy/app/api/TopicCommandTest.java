@@ -55,7 +55,8 @@ class TopicCommandTest extends AbstractApiTest {
 
     @Test
     void no_change_is_safe_while_something_may_be_missing() throws Exception {
-        assertThat(topic("unheard-of")).contains("knows no user", "What may be missing", "only knows its own clients");
+        assertThat(topic("unheard-of"))
+                .contains("can show no user", "What may be missing", "only knows its own clients");
         for (List<String> change : List.of(List.of("--delete"), List.of("--partitions", "9"))) {
             assertThatThrownBy(() -> topic("unheard-of", change.toArray(String[]::new)))
                     .isInstanceOfSatisfying(CommandException.class, e -> {

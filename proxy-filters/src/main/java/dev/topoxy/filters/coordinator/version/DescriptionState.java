@@ -55,11 +55,15 @@ public enum DescriptionState {
             return text;
         }
         boolean classic = seen.topology().filter(PartialTopology::classic).isPresent();
+        // Only a join at this proxy shows that a client cannot push.
+        String why = view.flatMap(StreamsGroupView::partialTopology).isPresent()
+                ? text
+                : "its clients have sent no description, because they bypass Topoxy or are older than 4.4";
         return seen.mismatch()
                         .map(difference ->
                                 "no published topology matches what runs. The newest one differs: " + difference)
-                        .orElse(classic ? "clients with the classic protocol send none" : text)
+                        .orElse(classic ? "clients with the classic protocol send none" : why)
                 + ". Publish the running one with `topoxy publish-topology`"
-                + (classic ? "" : ", or upgrade to Kafka Streams 4.4");
+                + (classic ? "" : ", or run Kafka Streams 4.4 through Topoxy");
     }
 }
