@@ -56,6 +56,10 @@ final class GroupScan {
     private final ModelClock clock;
 
     private final EnumSet<DiscoveryGap> listingGaps = EnumSet.noneOf(DiscoveryGap.class);
+
+    /** The applications whose groups are gone. They keep their internal topics, which would also fit a shorter id. */
+    private final Set<String> vanished = new HashSet<>();
+
     private long groupsDueAt;
     private long topicsDueAt;
     private long topicsListedAt;
@@ -93,6 +97,7 @@ final class GroupScan {
 
     void clear() {
         groups.clear();
+        vanished.clear();
         offsets.clear();
     }
 
@@ -182,6 +187,7 @@ final class GroupScan {
         // Only remove groups if all brokers have responded. The groups of a broker that did not respond may still
         // exist.
         if (!listingGaps.contains(DiscoveryGap.UNANSWERED)) {
+            gone.stream().filter(id -> find(id).isPresent()).forEach(vanished::add);
             gone.forEach(this::remove);
             if (visible == 0) {
                 listingGaps.add(DiscoveryGap.NO_GROUPS);
@@ -342,9 +348,10 @@ final class GroupScan {
         topicsListedAt = clock.nanoTime();
         topicsDueAt = topicsListedAt + LIST_TOPICS.toNanos();
         try {
-            Set<String> owners =
-                    all().filter(ListedGroup::mayOwnTopics).map(ListedGroup::id).collect(Collectors.toSet());
+            Set<String> owners = new HashSet<>(vanished);
+            all().filter(ListedGroup::mayOwnTopics).map(ListedGroup::id).forEach(owners::add);
             Map<String, Map<String, Integer>> owned = InternalTopicOwners.of(cluster.allTopics(), owners);
+            vanished.retainAll(owned.keySet());
             all().forEach(group -> group.owns(owned.getOrDefault(group.id(), Map.of())));
             all().filter(group -> owned.containsKey(group.id())).forEach(this::measure);
             hasTopics = true;

@@ -170,6 +170,20 @@ class DiscoveryTest {
     }
 
     @Test
+    void an_application_with_a_longer_id_keeps_its_topics_when_its_group_is_gone() {
+        run("shop-eu", "eu-0");
+        cluster.topics.put("shop-eu-totals-changelog", 2);
+        pass(5);
+
+        cluster.groups.clear();
+        run("shop", "shop-0", "shop-1");
+        pass(660);
+
+        assertThat(names()).containsExactly("shop");
+        assertThat(shop().discovered().orElseThrow().changelogs()).containsExactly("shop-totals-changelog");
+    }
+
+    @Test
     void a_generated_name_reveals_an_application_with_a_longer_id_whose_group_is_not_listed() {
         String own = "shop-KSTREAM-REDUCE-STATE-STORE-0000000001-changelog";
         cluster.topics.putAll(Map.of(
