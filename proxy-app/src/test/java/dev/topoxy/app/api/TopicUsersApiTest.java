@@ -162,4 +162,19 @@ class TopicUsersApiTest extends AbstractApiTest {
         assertThat(texts(lineage.at("/applications/0/writes"))).containsExactly(COUNTS_CHANGELOG);
         assertThat(texts(lineage.at("/applications/1/writes"))).containsExactly("report");
     }
+
+    @Test
+    void the_history_shows_a_changelog_to_be_left_over_although_no_traffic_does() throws Exception {
+        brokers.groups.add("shop");
+        push("shop", new Uuid(1, 1), withTable());
+        push("shop", new Uuid(1, 2), Described.small("orders", "p", "counts", "out"));
+
+        runWithChangelogs();
+
+        assertThat(roles(PRICES_CHANGELOG)).containsExactly("leftover");
+        assertThat(deletionOf(PRICES_CHANGELOG).get("outcome").asText()).isEqualTo("fine");
+        for (String inDoubt : List.of(COUNTS_CHANGELOG, "shop-eu-totals-changelog")) {
+            assertThat(deletionOf(inDoubt).get("outcome").asText()).as(inDoubt).isEqualTo("unknown");
+        }
+    }
 }

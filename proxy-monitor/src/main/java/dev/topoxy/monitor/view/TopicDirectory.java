@@ -4,6 +4,7 @@ import dev.topoxy.filters.coordinator.version.DescriptionUnavailableException;
 import dev.topoxy.filters.coordinator.version.GroupCatalog;
 import dev.topoxy.filters.coordinator.version.TopologySummary;
 import dev.topoxy.filters.description.store.DescriptionVersion;
+import dev.topoxy.filters.topology.InternalTopics;
 import dev.topoxy.filters.topology.PartialTopology;
 import dev.topoxy.filters.topology.TopicFlow;
 import dev.topoxy.filters.topology.TopologyNames;
@@ -102,6 +103,35 @@ public final class TopicDirectory {
         Instant since = previous.get().storedAt();
         return use -> sinks.contains(use.topic())
                 || use.lastSeen().filter(since::isAfter).isPresent();
+    }
+
+    /**
+     * Returns whether the history shows that a topic was internal to an earlier version of an application, while the
+     * current description has no place for it. Reads the earlier descriptions, so ask only about a likely owner.
+     */
+    public boolean isLeftOver(String name, String topic) {
+        if (description(name).isEmpty() || topologyOf(name).has(topic)) {
+            return false;
+        }
+        try {
+            return groups.document(name).stream()
+                    .flatMap(document -> groups.current(document).map(document::runBefore).orElse(List.of()).stream())
+                    .anyMatch(version -> hasInternalTopic(name, version, topic));
+        } catch (DescriptionUnavailableException e) {
+            skipped.add(name);
+            return false;
+        }
+    }
+
+    private boolean hasInternalTopic(String name, DescriptionVersion version, String topic) {
+        applications.stopIfCancelled();
+        var description = groups.reader().description(version, 1);
+        return InternalTopics.of(description).contains(topic)
+                || TopologyNames.stores(description.subtopologies()).stream()
+                        .anyMatch(store -> InternalTopics.changelog(name, store).equals(topic))
+                || version.partialTopology().stream()
+                        .anyMatch(seen -> seen.changelogs().contains(topic)
+                                || seen.repartitionTopics().contains(topic));
     }
 
     /** Returns whether the description of an application has a source that subscribes to a pattern. */

@@ -69,11 +69,18 @@ public final class TopicReport {
         directory.usersOf(topic).forEach(user -> users.put(user.application(), user.usesOf(topic)));
         atBrokers = askBrokers();
         atBrokers.withOffsets().forEach(group -> addUser(group, Role.OFFSETS, Source.OBSERVED));
-        InternalTopicOwners.owner(topic, atBrokers.groups())
-                .ifPresent(group -> addUser(
-                        group,
-                        InternalTopics.isChangelog(group, topic) ? Role.CHANGELOG : Role.REPARTITION,
-                        Source.GUESSED));
+        InternalTopicOwners.owner(topic, atBrokers.groups()).ifPresent(this::addOwnerByName);
+    }
+
+    private void addOwnerByName(String group) {
+        if (!users.containsKey(group) && directory.isLeftOver(group, topic)) {
+            addUser(group, Role.LEFTOVER, Source.DESCRIBED);
+        } else {
+            addUser(
+                    group,
+                    InternalTopics.isChangelog(group, topic) ? Role.CHANGELOG : Role.REPARTITION,
+                    Source.GUESSED);
+        }
     }
 
     private BrokerTopic askBrokers() {
