@@ -11,15 +11,18 @@ import dev.topoxy.filters.group.GroupQueries;
 import dev.topoxy.filters.group.RunningVersions;
 import dev.topoxy.filters.group.StreamsGroups;
 import dev.topoxy.filters.topology.DescriptionDigest;
+import dev.topoxy.filters.topology.PartialTopology;
 import dev.topoxy.filters.topology.TopologyDescriptionIds;
 import dev.topoxy.filters.topology.TopologyNames;
 import dev.topoxy.filters.topology.TopologyVersion;
+import dev.topoxy.filters.topology.diff.Consequence;
 import dev.topoxy.filters.topology.diff.Consequence.Severity;
 import dev.topoxy.filters.topology.diff.LeftoverTopics;
 import dev.topoxy.filters.topology.diff.RequiredTopics;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -223,13 +226,16 @@ final class ChangeReviewer {
             Call call) {
         return GroupQueries.partitions(call, RequiredTopics.names(joining)).thenCompose(partitions -> {
             Map<String, Integer> leftover = LeftoverTopics.of(joining, partitions, running.settings(joining));
+            RequiredTopics required = new RequiredTopics(joining, partitions);
+            List<Consequence> obstacles = new ArrayList<>(required.blockers());
+            obstacles.addAll(required.stalls(running.topology().map(PartialTopology::of)));
             return GroupQueries.areEmpty(call, leftover)
                     .thenApply(empty -> new VersionComparison(
                             allowed,
                             groupId,
                             joining,
                             running,
-                            new RequiredTopics(joining, partitions).blockers(),
+                            obstacles,
                             LeftoverTopics.reuse(leftover.keySet(), empty),
                             LeftoverTopics.withoutRecords(partitions, empty)));
         });

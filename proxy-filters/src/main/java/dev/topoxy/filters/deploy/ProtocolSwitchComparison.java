@@ -119,7 +119,9 @@ final class ProtocolSwitchComparison {
      * @param reuse the consequence of using topics that an earlier version has left behind
      */
     List<Consequence> consequences(Optional<StreamsGroupTopologyDescription> description, Optional<Consequence> reuse) {
-        List<Consequence> consequences = new ArrayList<>(new RequiredTopics(joining, partitions).blockers());
+        RequiredTopics required = new RequiredTopics(joining, partitions);
+        List<Consequence> consequences = new ArrayList<>(required.blockers());
+        consequences.addAll(required.stalls(Optional.empty()));
         reuse.ifPresent(consequences::add);
         consequences.addAll(running.description()
                 .flatMap(published -> description.map(

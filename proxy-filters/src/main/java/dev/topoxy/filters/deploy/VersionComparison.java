@@ -27,7 +27,7 @@ import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescri
  *
  * @param allowed the changes that are allowed in the group
  * @param joining the topology in the join requests of the new version
- * @param blockers reasons why the new version cannot run, regardless of the running version
+ * @param obstacles reasons why the new version cannot run, or why some of its tasks would stall
  * @param reuse the consequence of using topics that an earlier version has left behind
  * @param emptyTopics the topics of the new version that are known to have no records
  */
@@ -36,7 +36,7 @@ record VersionComparison(
         String groupId,
         StreamsGroupHeartbeatRequestData.Topology joining,
         Running running,
-        List<Consequence> blockers,
+        List<Consequence> obstacles,
         Optional<Consequence> reuse,
         Set<String> emptyTopics) {
 
@@ -70,7 +70,7 @@ record VersionComparison(
 
     /** Returns a new list of the consequences that are known before the versions are compared. */
     private List<Consequence> withoutComparison() {
-        List<Consequence> consequences = new ArrayList<>(blockers);
+        List<Consequence> consequences = new ArrayList<>(obstacles);
         if (running.topology().isEmpty()) {
             consequences.add((running.authorized() ? ChangeRule.NOT_INITIALIZED : ChangeRule.SETTINGS_UNKNOWN).of());
         }

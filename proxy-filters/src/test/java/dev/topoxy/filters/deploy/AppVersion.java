@@ -15,34 +15,34 @@ import org.apache.kafka.common.message.StreamsGroupTopologyDescriptionUpdateRequ
 import org.apache.kafka.common.message.StreamsGroupTopologyDescriptionUpdateRequestData.TopologyDescriptionNode;
 import org.apache.kafka.common.message.StreamsGroupTopologyDescriptionUpdateRequestData.TopologyDescriptionSubtopology;
 
-/** A version of an application: it reads one topic, repartitions it, and updates its stores. Local
+/** A version of an application: it merges its inputs, repartitions them, and updates its stores. Local
  * stores have no changelog, so the broker does not know them. */
-record AppVersion(String input, int partitions, List<String> stores, List<String> localStores) {
+record AppVersion(List<String> inputs, int partitions, List<String> stores, List<String> localStores) {
 
     static final String APPLICATION = "shop";
 
     private static final String REPARTITION_TOPIC = APPLICATION + "-by-key-repartition";
 
     static AppVersion of(String... stores) {
-        return new AppVersion("orders", 4, List.of(stores), List.of());
+        return new AppVersion(List.of("orders"), 4, List.of(stores), List.of());
     }
 
     AppVersion withMoreStores(int number) {
         List<String> all = new ArrayList<>(stores);
         IntStream.range(0, number).forEach(i -> all.add("s" + i));
-        return new AppVersion(input, partitions, all, localStores);
+        return new AppVersion(inputs, partitions, all, localStores);
     }
 
     AppVersion withPartitions(int number) {
-        return new AppVersion(input, number, stores, localStores);
+        return new AppVersion(inputs, number, stores, localStores);
     }
 
-    AppVersion withInput(String topic) {
-        return new AppVersion(topic, partitions, stores, localStores);
+    AppVersion withInputs(String... topics) {
+        return new AppVersion(List.of(topics), partitions, stores, localStores);
     }
 
     AppVersion withLocalStores(String... names) {
-        return new AppVersion(input, partitions, stores, List.of(names));
+        return new AppVersion(inputs, partitions, stores, List.of(names));
     }
 
     List<String> allStores() {
@@ -64,7 +64,7 @@ record AppVersion(String input, int partitions, List<String> stores, List<String
                         .setSubtopologies(List.of(
                                 new Subtopology()
                                         .setSubtopologyId("0")
-                                        .setSourceTopics(List.of(input))
+                                        .setSourceTopics(inputs)
                                         .setRepartitionSinkTopics(List.of(REPARTITION_TOPIC)),
                                 new Subtopology()
                                         .setSubtopologyId("1")
@@ -102,7 +102,7 @@ record AppVersion(String input, int partitions, List<String> stores, List<String
                                 new TopologyDescriptionSubtopology()
                                         .setSubtopologyId("0")
                                         .setNodes(List.of(
-                                                node(1, "input", "sink").setSourceTopics(List.of(input)),
+                                                node(1, "input", "sink").setSourceTopics(inputs),
                                                 node(3, "sink").setSinkTopic(REPARTITION_TOPIC))),
                                 new TopologyDescriptionSubtopology()
                                         .setSubtopologyId("1")

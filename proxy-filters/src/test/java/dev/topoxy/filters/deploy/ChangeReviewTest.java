@@ -59,16 +59,42 @@ class ChangeReviewTest extends DeploymentFixture {
         allow(TopologyChanges.ALLOW);
         coordinator.topics.put("large", 8);
         start(OLD.withPartitions(0), "old");
-        join(OLD.withPartitions(0).withInput("large"), "new");
+        join(OLD.withPartitions(0).withInputs("large"), "new");
 
         assertThat(beat("new").errorMessage()).contains("needs 8 partitions, and the topic has 4");
+    }
+
+    @Test
+    void a_version_that_merges_a_smaller_input_is_refused_unless_all_changes_are_allowed() {
+        coordinator.topics.put("returns", 2);
+        start(OLD, "old");
+        join(OLD.withInputs("orders", "returns"), "new");
+
+        assertThat(beat("new").errorMessage())
+                .contains("partitions of returns", "max.task.idle.ms", "set topology.changes to allow");
+
+        allow(TopologyChanges.ALLOW);
+        join(OLD.withInputs("orders", "returns"), "new");
+        leave("old");
+        assertThat(beat("new").memberEpoch()).isEqualTo(SimulatedCoordinator.EPOCH);
+    }
+
+    @Test
+    void an_application_that_already_merges_a_smaller_input_can_deploy_other_changes() {
+        coordinator.topics.put("returns", 2);
+        AppVersion merging = OLD.withInputs("orders", "returns");
+        start(merging, "old");
+        join(merging.withMoreStores(1), "new");
+        leave("old");
+
+        assertThat(beat("new").memberEpoch()).isEqualTo(SimulatedCoordinator.EPOCH);
     }
 
     @Test
     void a_version_without_its_input_topic_does_not_replace_the_running_one() {
         allow(TopologyChanges.ALLOW);
         start(OLD, "old");
-        join(OLD.withInput("missing"), "new");
+        join(OLD.withInputs("missing"), "new");
 
         assertThat(beat("new").errorMessage()).contains("missing does not exist", "Create it before you deploy");
     }
@@ -192,7 +218,7 @@ class ChangeReviewTest extends DeploymentFixture {
         coordinator.topics.put("other", 4);
         sendAsOldClient(OLD.join("old"));
 
-        assertThat(sendAsOldClient(OLD.withInput("other").join("new")).errorMessage())
+        assertThat(sendAsOldClient(OLD.withInputs("other").join("new")).errorMessage())
                 .contains("totals may have other keys or inputs", "Use Kafka Streams 4.4");
     }
 

@@ -146,7 +146,7 @@ class ProtocolSwitchTest extends DeploymentFixture {
     @Test
     void the_review_waits_for_the_end_of_a_rebalance() {
         DescribedClassicGroup.rebalancing(run("shop-0"));
-        assertThat(sendAsOldClient(OLD.withInput("payments").join("new"))
+        assertThat(sendAsOldClient(OLD.withInputs("payments").join("new"))
                         .status()
                         .get(0)
                         .statusCode())
@@ -228,6 +228,16 @@ class ProtocolSwitchTest extends DeploymentFixture {
         allow(TopologyChanges.ALLOW);
 
         assertThat(review(OLD.withPartitions(7)).errorMessage()).contains("needs 7 partitions");
+    }
+
+    @Test
+    void merged_inputs_of_different_sizes_only_run_with_the_classic_protocol() {
+        coordinator.topics.put("returns", 2);
+        coordinator.classic = Optional.of(
+                DescribedClassicGroup.of("shop", List.of("shop-0"), List.of("orders", "returns", REPARTITION), 4));
+
+        assertThat(review(OLD.withInputs("orders", "returns")).errorMessage())
+                .contains("partitions of returns", "max.task.idle.ms");
     }
 
     @Test

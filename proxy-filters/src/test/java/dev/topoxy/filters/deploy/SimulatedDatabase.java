@@ -358,7 +358,7 @@ final class SimulatedDatabase {
         private StreamsGroupTopologyDescription masked(String client) {
             AppVersion version = fleet.podOf(client).orElseThrow().version;
             return DescriptionCodec.decode(
-                    version.withInput("masked").description("").topologyDescription());
+                    version.withInputs("masked").description("").topologyDescription());
         }
 
         private CompletableFuture<Void> write(String client, Runnable effect) {

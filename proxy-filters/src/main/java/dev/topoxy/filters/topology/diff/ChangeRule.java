@@ -61,6 +61,18 @@ public enum ChangeRule {
             "Its members do not run Kafka Streams.",
             "Stop them first, or use another application id."),
 
+    // Kafka Streams would run, but some tasks would process nothing.
+
+    /** A subtopology reads topics with different partition counts, and does not do so in the running version. */
+    MERGED_PARTITIONS_DIFFER(
+            POSSIBLE_LOSS,
+            REJECTED,
+            "Tasks may wait forever for partitions of %s",
+            "Tasks may wait forever for partitions of %d topics",
+            "Its subtopology has %3$s tasks, and the topic has partitions for only %2$s of them. With the streams protocol,"
+                    + " the other tasks process nothing, unless `max.task.idle.ms` is -1.",
+            "Do not merge topics with different numbers of partitions."),
+
     // A store keeps its name, and so its changelog, but the new version expects other data in it.
 
     /**

@@ -2,6 +2,7 @@ package dev.topoxy.filters.topology.diff;
 
 import static dev.topoxy.filters.topology.diff.Consequence.name;
 
+import dev.topoxy.filters.topology.PartialTopology;
 import dev.topoxy.filters.topology.layout.Obstacle;
 import dev.topoxy.filters.topology.layout.TaskLayout;
 import dev.topoxy.filters.topology.layout.TopologyTopics;
@@ -52,29 +53,57 @@ public final class RequiredTopics {
 
     /** Returns the reasons why the new version cannot run. */
     public List<Consequence> blockers() {
-        return TaskLayout.of(TopologyTopics.of(joining), partitions, GroupType.STREAMS).obstacles().stream()
-                .flatMap(obstacle -> consequenceOf(obstacle).stream())
+        return layout(TopologyTopics.of(joining)).obstacles().stream()
+                .filter(Obstacle::isRefusal)
+                .map(RequiredTopics::consequenceOf)
                 .distinct()
                 .toList();
     }
 
-    /** Tasks that wait for missing partitions are no blocker, because they do not wait if max.task.idle.ms is -1. */
-    private static Optional<Consequence> consequenceOf(Obstacle obstacle) {
+    /**
+     * Returns the topics for whose missing partitions tasks would wait, if the new version can run at all. Leaves out those
+     * for which the same tasks of the running version would wait, because the deployment changes nothing for them.
+     *
+     * @param running empty unless the running version uses the streams protocol, and the broker describes it
+     */
+    public List<Consequence> stalls(Optional<PartialTopology> running) {
+        TaskLayout next = layout(TopologyTopics.of(joining));
+        if (next.isRefused()) {
+            return List.of();
+        }
+        Set<Consequence> old = running.stream()
+                .flatMap(topology -> layout(TopologyTopics.ofSources(topology)).obstacles().stream())
+                .map(RequiredTopics::consequenceOf)
+                .collect(Collectors.toSet());
+        return next.obstacles().stream()
+                .map(RequiredTopics::consequenceOf)
+                .filter(stall -> !old.contains(stall))
+                .distinct()
+                .toList();
+    }
+
+    private TaskLayout layout(TopologyTopics topology) {
+        return TaskLayout.of(topology, partitions, GroupType.STREAMS);
+    }
+
+    private static Consequence consequenceOf(Obstacle obstacle) {
         if (obstacle instanceof Obstacle.MissingInput missing) {
-            return Optional.of(ChangeRule.INPUT_MISSING.ofTopic(missing.topic()));
+            return ChangeRule.INPUT_MISSING.ofTopic(missing.topic());
         }
         if (obstacle instanceof Obstacle.UnequalJoin join) {
             String numbers = join.partitions().entrySet().stream()
                     .map(topic -> name(topic.getKey()) + " has " + topic.getValue())
                     .collect(Collectors.joining(", "));
-            return Optional.of(ChangeRule.JOINED_PARTITIONS_DIFFER
+            return ChangeRule.JOINED_PARTITIONS_DIFFER
                     .of(numbers)
-                    .withTopics(join.partitions().keySet()));
+                    .withTopics(join.partitions().keySet());
         }
         if (obstacle instanceof Obstacle.WrongSize wrong) {
-            return Optional.of(ChangeRule.INTERNAL_PARTITIONS_DIFFER.ofTopic(
-                    wrong.topic(), wrong.needed().toString(), String.valueOf(wrong.partitions())));
+            return ChangeRule.INTERNAL_PARTITIONS_DIFFER.ofTopic(
+                    wrong.topic(), wrong.needed().toString(), String.valueOf(wrong.partitions()));
         }
-        return Optional.empty();
+        Obstacle.MissingPartitions stall = (Obstacle.MissingPartitions) obstacle;
+        return ChangeRule.MERGED_PARTITIONS_DIFFER.ofTopic(
+                stall.topic(), String.valueOf(stall.partitions()), stall.tasks().toString());
     }
 }

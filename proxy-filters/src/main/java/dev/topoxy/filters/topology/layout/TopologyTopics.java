@@ -1,5 +1,6 @@
 package dev.topoxy.filters.topology.layout;
 
+import dev.topoxy.filters.topology.PartialTopology;
 import dev.topoxy.filters.topology.TopicFlow;
 import java.util.HashMap;
 import java.util.List;
@@ -66,6 +67,22 @@ public record TopologyTopics(
         return new TopologyTopics(
                 flow.subtopologies().stream()
                         .map(each -> new Subtopology(each.id(), each.sources(), List.of(), List.of(), List.of()))
+                        .toList(),
+                Map.of(),
+                List.of());
+    }
+
+    /** Like {@link #ofSources(TopicFlow)}, for a topology without a description. */
+    public static TopologyTopics ofSources(PartialTopology topology) {
+        return new TopologyTopics(
+                topology.subtopologies().stream()
+                        .map(each -> new Subtopology(
+                                each.id(),
+                                Stream.concat(each.sourceTopics().stream(), each.repartitionSources().stream())
+                                        .toList(),
+                                List.of(),
+                                List.of(),
+                                List.of()))
                         .toList(),
                 Map.of(),
                 List.of());

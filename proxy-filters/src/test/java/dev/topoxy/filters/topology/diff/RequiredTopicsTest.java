@@ -3,9 +3,11 @@ package dev.topoxy.filters.topology.diff;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.topoxy.filters.testkit.ClientTopology;
+import dev.topoxy.filters.topology.PartialTopology;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.UnaryOperator;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData;
 import org.apache.kafka.streams.StreamsBuilder;
@@ -54,6 +56,37 @@ class RequiredTopicsTest {
                 .isEmpty();
         assertThat(blockers(explicit, Map.of("clicks", 2, "taps", 4, BY_USER, 4)))
                 .hasSize(1);
+    }
+
+    @Test
+    void merged_inputs_of_different_sizes_are_not_safe_unless_the_same_tasks_already_wait() {
+        var merging = clicks(repartitioned -> repartitioned, "clicks", "taps");
+        var larger = clicks(repartitioned -> repartitioned, "clicks", "taps", "views");
+        Map<String, Integer> partitions = Map.of("clicks", 2, "taps", 4, "views", 8, BY_USER, 0);
+        Optional<PartialTopology> running = Optional.of(PartialTopology.of(merging));
+
+        assertThat(new RequiredTopics(merging, partitions).stalls(Optional.empty()))
+                .singleElement()
+                .satisfies(stall -> {
+                    assertThat(stall.severity().isSafe()).isFalse();
+                    assertThat(stall.sentence()).contains("of clicks", "4 tasks", "only 2", "max.task.idle.ms");
+                });
+        assertThat(new RequiredTopics(merging, partitions).stalls(running)).isEmpty();
+        assertThat(new RequiredTopics(larger, partitions).stalls(running))
+                .flatMap(Consequence::topics)
+                .containsExactlyInAnyOrder("clicks", "taps");
+    }
+
+    @Test
+    void no_stall_is_reported_for_equal_or_unknown_sizes_or_a_version_that_cannot_run() {
+        var merging = clicks(repartitioned -> repartitioned, "clicks", "taps");
+
+        assertThat(List.of(
+                        Map.of("clicks", 4, "taps", 4),
+                        Map.of("clicks", 2),
+                        Map.of("clicks", 2, "taps", 4, BY_USER, 2)))
+                .flatMap(partitions -> new RequiredTopics(merging, partitions).stalls(Optional.empty()))
+                .isEmpty();
     }
 
     @Test
