@@ -19,6 +19,8 @@ import dev.topoxy.monitor.model.offset.PartitionPosition;
 import dev.topoxy.monitor.model.offset.PartitionState;
 import dev.topoxy.monitor.model.offset.PartitionTime;
 import dev.topoxy.monitor.model.offset.PositionHistory;
+import dev.topoxy.monitor.model.restore.Restores;
+import dev.topoxy.monitor.model.restore.Restores.LateTables;
 import dev.topoxy.monitor.observe.group.Membership;
 import dev.topoxy.monitor.observe.offset.RecentReads.Point;
 import dev.topoxy.monitor.observe.traffic.ClientRole;
@@ -68,6 +70,7 @@ final class CautionedFindings {
                                 "Existing topic " + CHANGELOG
                                         + " has different number of partitions: expected 6, found 3"),
                         unequalInputs(),
+                        grownGlobalTable(),
                         shop().topology(state(
                                 Optional.empty(),
                                 List.of(
@@ -223,10 +226,15 @@ final class CautionedFindings {
                 List.of());
     }
 
+    private static Application.Builder grownGlobalTable() {
+        LateTables late = new LateTables("shop-0", List.of("rates"), 0, EARLIER, LateTables.Cause.GROWN);
+        return shop().restores(new Restores(List.of(), List.of(), Optional.empty(), List.of(late)));
+    }
+
     private static Application.Builder unequalInputs() {
         List<TopicUse.Size> sizes = List.of(
-                new TopicUse.Size("in", "", 3, OptionalInt.empty(), NOW),
-                new TopicUse.Size("more", "", 6, OptionalInt.empty(), NOW));
+                new TopicUse.Size("in", "", 3, OptionalInt.empty(), NOW, Optional.empty()),
+                new TopicUse.Size("more", "", 6, OptionalInt.empty(), NOW, Optional.empty()));
         List<TopicUse.Use> uses = sizes.stream()
                 .map(size -> new TopicUse.Use(size.topic(), TopicUse.Kind.SUBSCRIBED, NOW))
                 .toList();

@@ -7,6 +7,9 @@ public enum Caution {
             + " It gives wrong results for some topologies, so read docs/problems.md#rebuild-the-state first."),
     GROWN_INPUT("Follow docs/problems.md#an-input-has-grown, which also says which results stay wrong."
             + " Growing the internal topics, or a rebuild alone, can split a key's state between tasks."),
+    GROWN_GLOBAL_TABLE(
+            "An instance that loads the table from the start, as without its local state, may replace a key's"
+                    + " row with an older one from the key's former partition."),
     REBUILD_FOR_STREAM_TIME(
             "If you cannot wait for the clock, see docs/problems.md#rebuild-the-state, which repeats all output, and"
                     + " does not suit all topologies."),

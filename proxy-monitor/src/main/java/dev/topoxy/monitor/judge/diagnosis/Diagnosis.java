@@ -33,6 +33,7 @@ public final class Diagnosis {
             // Records wait.
             LagDiagnosis::of,
             RestoreDiagnosis::of,
+            GlobalTableDiagnosis::of,
             // Records are lost or processed twice.
             LossDiagnosis::of,
             StreamTimeDiagnosis::of,
@@ -83,7 +84,10 @@ public final class Diagnosis {
             return BrokerDiagnosis.withCauses(application, ErrorDiagnosis.of(application));
         }
         Stream<Rule> rules = Stream.concat(membersKnown ? MEMBER_RULES.stream() : Stream.empty(), RULES.stream());
-        return BrokerDiagnosis.withCauses(application, apply(rules, application));
+        List<Problem> found = apply(rules, application).stream()
+                .map(problem -> GlobalTableDiagnosis.withCause(problem, application))
+                .toList();
+        return BrokerDiagnosis.withCauses(application, found);
     }
 
     /**

@@ -6,7 +6,6 @@ import dev.topoxy.monitor.model.application.Application;
 import dev.topoxy.monitor.model.expectation.DiagnosisTimeouts;
 import dev.topoxy.monitor.model.restore.Restore;
 import dev.topoxy.monitor.model.restore.Restore.Role;
-import dev.topoxy.monitor.model.restore.Restores;
 import dev.topoxy.monitor.model.restore.Restores.Attempt;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -18,7 +17,7 @@ import java.util.stream.Collectors;
 
 /**
  * Finds three kinds of problems with the restore of state: an application is waiting for a restore, a restore is stuck,
- * or an instance keeps restarting before its restore finishes. Also finds global tables that are out of date.
+ * or an instance keeps restarting before its restore finishes.
  */
 final class RestoreDiagnosis {
 
@@ -35,34 +34,7 @@ final class RestoreDiagnosis {
                 problems.add(role == Role.ACTIVE ? restoring(application, moving) : starting(application, moving));
             }
         }
-        if (!application.restores().lateTables().isEmpty()) {
-            problems.add(lateTables(application, application.restores().lateTables()));
-        }
         return problems;
-    }
-
-    private static Problem lateTables(Application application, List<Restores.LateTables> all) {
-        Restores.LateTables first = all.get(0);
-        String lasted = HumanReadable.duration(first.since(), application.time());
-        String others = all.size() == 1
-                ? ""
-                : " The same goes for " + HumanReadable.plural(all.size() - 1, "more instance") + ".";
-        FindingText text = FindingText.of("The global thread of " + first.instance()
-                        + (first.isSilent() ? " has fetched nothing for " : " has been behind for ") + lasted + "."
-                        + others)
-                .detail(
-                        first.lag() == 0
-                                ? ""
-                                : "At its last fetch, it was " + HumanReadable.plural(first.lag(), "offset")
-                                        + " behind.")
-                .evidence("Joins and lookups may use outdated rows.")
-                .nextStep("A thread dump shows what the GlobalStreamThread is doing. More instances do not help,"
-                        + " because each reads the whole table.");
-        String title = (first.topics().size() == 1 ? "The global table of " : "The global tables of ")
-                + HumanReadable.names(first.topics()) + (first.topics().size() == 1 ? " is" : " are")
-                + " falling behind";
-        return Problem.of(Kind.FALLING_BEHIND, "global", title, text, first.since())
-                .inTopic(first.topics().get(0));
     }
 
     private static Problem restoring(Application application, List<Restore> restores) {

@@ -20,6 +20,9 @@ import java.util.Optional;
  */
 record StopDiagnosis(Application application, GroupOffsets offsets, ApplicationAssessment evidence) {
 
+    /** The subject of the problem that no instance sends heartbeats. */
+    static final String SILENT = "silent";
+
     static List<Problem> of(Application application) {
         return new StopDiagnosis(application, application.offsets(), new ApplicationAssessment(application))
                 .find().stream().toList();
@@ -85,7 +88,7 @@ record StopDiagnosis(Application application, GroupOffsets offsets, ApplicationA
 
     private Problem silence(FindingText waiting) {
         FindingText text = waiting.then(howItEnded(evidence.lastInstance().orElse("One instance")));
-        return Problem.of(Kind.NO_PROGRESS, "silent", "No instance sends heartbeats", text, evidence.goneSince());
+        return Problem.of(Kind.NO_PROGRESS, SILENT, "No instance sends heartbeats", text, evidence.goneSince());
     }
 
     private static Problem blocked(String title, FindingText text, Instant since) {

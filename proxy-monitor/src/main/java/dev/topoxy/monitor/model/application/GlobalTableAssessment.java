@@ -6,19 +6,25 @@ import dev.topoxy.monitor.model.member.MemberHistory.Run;
 import dev.topoxy.monitor.model.restore.ChangelogReader.Owner;
 import dev.topoxy.monitor.model.restore.GlobalRead;
 import dev.topoxy.monitor.model.restore.Restores.LateTables;
+import dev.topoxy.monitor.model.restore.Restores.LateTables.Cause;
+import dev.topoxy.monitor.observe.traffic.TopicUse;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.function.BinaryOperator;
 import java.util.stream.Collectors;
 
 /**
- * Finds the running instances whose global thread has stopped fetching, or falls further and further behind. Their
- * joins use outdated rows. {@link RestoreAssessment} covers the time before an instance joins its group.
+ * Finds the running instances whose global thread has stopped fetching, misses the new partitions of a topic, or falls
+ * further and further behind. Their joins use outdated rows. {@link RestoreAssessment} covers the time before an instance
+ * joins its group.
  */
 final class GlobalTableAssessment {
 
@@ -55,8 +61,35 @@ final class GlobalTableAssessment {
                         BinaryOperator.maxBy(Comparator.comparing(GlobalRead::movedAt))))
                 .values();
         if (hasLasted(application, fetchedAt)) {
-            return Optional.of(tables(instance, latest, fetchedAt, true));
+            return Optional.of(tables(instance, latest, fetchedAt, Cause.SILENT));
         }
+        return ofGrownTopics(application, instance, joined, latest)
+                .or(() -> ofSlowThread(application, instance, latest));
+    }
+
+    /**
+     * A global thread only looks up the partitions of its topics when it starts. That it is not seen to fetch a partition
+     * proves nothing alone, because a fetch session leaves out idle ones. So the topic must have grown since the join.
+     */
+    private static Optional<LateTables> ofGrownTopics(
+            Application application, String instance, Instant joined, Collection<GlobalRead> reads) {
+        Map<String, Integer> highestRead =
+                reads.stream().collect(Collectors.toMap(GlobalRead::topic, GlobalRead::partition, Math::max));
+        SortedMap<String, Instant> grown = new TreeMap<>();
+        highestRead.forEach((topic, highest) -> application
+                .topicUse()
+                .size(topic)
+                .flatMap(TopicUse.Size::lastChange)
+                .filter(change -> !change.isRecreation() && highest < change.partitionsBefore())
+                .filter(change -> change.seen().isAfter(joined) && hasLasted(application, change.seen()))
+                .ifPresent(change -> grown.put(topic, change.seen())));
+        return grown.values().stream()
+                .min(Comparator.naturalOrder())
+                .map(since -> new LateTables(instance, List.copyOf(grown.keySet()), 0, since, Cause.GROWN));
+    }
+
+    private static Optional<LateTables> ofSlowThread(
+            Application application, String instance, Collection<GlobalRead> latest) {
         List<GlobalRead> behind = latest.stream()
                 .filter(read -> read.behindSince()
                         .filter(since -> hasLasted(application, since))
@@ -65,7 +98,7 @@ final class GlobalTableAssessment {
         return behind.stream()
                 .flatMap(read -> read.behindSince().stream())
                 .min(Comparator.naturalOrder())
-                .map(since -> tables(instance, behind, since, false));
+                .map(since -> tables(instance, behind, since, Cause.SLOW));
     }
 
     private static Instant start(Application application, Member member) {
@@ -77,10 +110,10 @@ final class GlobalTableAssessment {
         return application.observed().since(since).compareTo(DiagnosisTimeouts.BLOCKED.orLonger(allowed)) >= 0;
     }
 
-    private static LateTables tables(String instance, Collection<GlobalRead> reads, Instant since, boolean isSilent) {
+    private static LateTables tables(String instance, Collection<GlobalRead> reads, Instant since, Cause cause) {
         List<String> topics =
                 reads.stream().map(GlobalRead::topic).distinct().sorted().toList();
         return new LateTables(
-                instance, topics, reads.stream().mapToLong(GlobalRead::lag).sum(), since, isSilent);
+                instance, topics, reads.stream().mapToLong(GlobalRead::lag).sum(), since, cause);
     }
 }

@@ -27,12 +27,22 @@ public record Restores(
     public static final Restores NONE = new Restores(List.of(), List.of(), Optional.empty(), List.of());
 
     /**
-     * The global tables of one instance whose global thread does not keep up.
+     * The global tables of one instance that are out of date.
      *
      * @param lag the offsets that were known to wait at the last response
-     * @param isSilent whether the thread has sent no fetch since that time
      */
-    public record LateTables(String instance, List<String> topics, long lag, Instant since, boolean isSilent) {}
+    public record LateTables(String instance, List<String> topics, long lag, Instant since, Cause cause) {
+
+        /** Why the tables miss records. */
+        public enum Cause {
+            /** The global thread sends no fetches. */
+            SILENT,
+            /** The global thread falls further and further behind. */
+            SLOW,
+            /** The topics have got partitions that the global thread does not read. */
+            GROWN
+        }
+    }
 
     /**
      * The unfinished restore during one run of an instance.

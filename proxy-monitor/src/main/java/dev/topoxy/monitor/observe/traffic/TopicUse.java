@@ -67,20 +67,39 @@ public record TopicUse(
      * @param id changes when the topic is created again; empty if it is unknown
      * @param whenAssigned the number of partitions when a member last got an assignment, if it is known
      * @param seen when a proxy learned the number of partitions. When proxies disagree, the latest number counts.
+     * @param lastChange empty unless a proxy has also known the topic before it grew or was created again
      */
-    public record Size(String topic, String id, int partitions, OptionalInt whenAssigned, Instant seen) {
+    public record Size(
+            String topic,
+            String id,
+            int partitions,
+            OptionalInt whenAssigned,
+            Instant seen,
+            Optional<Change> lastChange) {
 
         private static final Comparator<Size> OLDEST_FIRST = Comparator.comparing(Size::seen)
                 .thenComparing(Size::id)
                 .thenComparingInt(Size::partitions)
-                .thenComparingInt(size -> size.whenAssigned.orElse(0));
+                .thenComparingInt(size -> size.whenAssigned.orElse(0))
+                .thenComparing(size -> size.lastChange.toString());
 
         private Size replacedBy(Size later) {
-            return later.whenAssigned.isPresent()
-                    ? later
-                    : new Size(topic, later.id, later.partitions, whenAssigned, later.seen);
+            return new Size(
+                    topic,
+                    later.id,
+                    later.partitions,
+                    later.whenAssigned.isPresent() ? later.whenAssigned : whenAssigned,
+                    later.seen,
+                    later.lastChange.or(() -> lastChange));
         }
     }
+
+    /**
+     * A topic has got more partitions, or was deleted and created again.
+     *
+     * @param seen when a proxy learned of the change, which can be minutes after it
+     */
+    public record Change(int partitionsBefore, boolean isRecreation, Instant seen) {}
 
     /** Merges what several proxies have seen. The result depends neither on their order nor on repeats. */
     public static TopicUse of(List<TopicUse> all) {

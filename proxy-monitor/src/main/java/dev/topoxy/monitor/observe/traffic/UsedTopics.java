@@ -36,9 +36,17 @@ final class UsedTopics {
         private long partitionsLearned;
         private int partitionsWhenAssigned;
         private long namedInJoin;
+        private Optional<TopicUse.Change> lastChange = Optional.empty();
         private volatile boolean subscribedElsewhere;
 
         void updatePartitions(TopicNames.Topic known) {
+            boolean isRecreation = !id.equals(known.id())
+                    && !id.equals(Uuid.ZERO_UUID)
+                    && !known.id().equals(Uuid.ZERO_UUID);
+            if (isRecreation || (partitions > 0 && known.partitions() > partitions)) {
+                lastChange = Optional.of(
+                        new TopicUse.Change(partitions, isRecreation, Instant.ofEpochMilli(known.learnedMillis())));
+            }
             id = known.id();
             partitions = known.partitions();
             partitionsLearned = known.learnedMillis();
@@ -148,7 +156,12 @@ final class UsedTopics {
                 OptionalInt whenAssigned = before > 0 ? OptionalInt.of(before) : OptionalInt.empty();
                 String id = topic.id.equals(Uuid.ZERO_UUID) ? "" : topic.id.toString();
                 sizes.add(new TopicUse.Size(
-                        name, id, topic.partitions, whenAssigned, Instant.ofEpochMilli(topic.partitionsLearned)));
+                        name,
+                        id,
+                        topic.partitions,
+                        whenAssigned,
+                        Instant.ofEpochMilli(topic.partitionsLearned),
+                        topic.lastChange));
             }
         });
         return new TopicUse(uses, sizes, time(adminSeen), subscription);

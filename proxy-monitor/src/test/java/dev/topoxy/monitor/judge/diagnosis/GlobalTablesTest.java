@@ -19,6 +19,7 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.LongSupplier;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchResponseData;
@@ -27,9 +28,10 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A global thread that does not keep up after the start leaves its instance with outdated rows. */
+/** Tests what happens to a global table after the start of its instance. */
 class GlobalTablesTest {
 
     private static final String TABLE = "rates";
@@ -63,13 +65,17 @@ class GlobalTablesTest {
                 .get(0)
                 .setLastStableOffset(end)
                 .setRecords(MemoryRecords.withRecords(position, Compression.NONE, records));
-        FetchRequestData request = new FetchRequestData()
-                .setTopics(List.of(new FetchRequestData.FetchTopic()
-                        .setTopic(TABLE)
-                        .setPartitions(List.of(new FetchRequestData.FetchPartition().setFetchOffset(position)))));
-        shop.globalConsumer.exchange(request, response, 12).run();
+        shop.globalConsumer.exchange(request(0, position), response, 12).run();
         position += count;
         return count;
+    }
+
+    private static FetchRequestData request(int partition, long offset) {
+        var asked =
+                new FetchRequestData.FetchPartition().setPartition(partition).setFetchOffset(offset);
+        return new FetchRequestData()
+                .setTopics(List.of(
+                        new FetchRequestData.FetchTopic().setTopic(TABLE).setPartitions(List.of(asked))));
     }
 
     /** Lets the thread fetch and process for some time, and runs a check in each second. */
@@ -89,15 +95,18 @@ class GlobalTablesTest {
         run(seconds, arriving, 10_000, 10_000, this::assertQuiet);
     }
 
-    private List<Problem> problems() {
+    private Application application() {
         GroupErrors errors = scene.errors("shop");
         Application.Builder builder = Application.builder("shop", scene.instant())
                 .membership(TrafficScene.membership(errors))
+                .topicUse(scene.topicUse("shop"))
                 .errors(errors);
-        builder.restores(RestoreAssessment.of(builder.build(), readers.of("shop"), List::of));
-        return RestoreDiagnosis.of(builder.build()).stream()
-                .filter(problem -> problem.kind() != Problem.Kind.RESTORING)
-                .toList();
+        return builder.restores(RestoreAssessment.of(builder.build(), readers.of("shop"), List::of))
+                .build();
+    }
+
+    private List<Problem> problems() {
+        return GlobalTableDiagnosis.of(application());
     }
 
     private void assertQuiet() {
@@ -153,5 +162,50 @@ class GlobalTablesTest {
 
         shop.globalConsumer.disconnect();
         shop.run(300, this::assertQuiet);
+    }
+
+    @Test
+    void new_partitions_are_reported_until_the_instance_reads_them() {
+        TrafficScene.describe(shop.globalConsumer, TABLE, 1);
+        keepUp(120, 20);
+
+        TrafficScene.describe(shop.globalConsumer, TABLE, 2);
+        keepUp(59, 20);
+        run(600, 20, 10_000, 10_000, this::assertBehind);
+        assertThat(problems().get(0).text()).contains("partitions that were added to " + TABLE, "Restart");
+
+        shop.globalConsumer.exchange(request(1, 0), new FetchResponseData(), 12).run();
+        keepUp(120, 20);
+    }
+
+    @Test
+    void partitions_that_the_topic_always_had_are_not_missed_although_no_fetch_names_them() {
+        TrafficScene.describe(shop.globalConsumer, TABLE, 2);
+
+        keepUp(300, 20);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "STOPPED, 3, true",
+        "INSTANCE_FAILED, -10, true",
+        "STOPPED, 600, false",
+        "STOPPED, -600, false",
+        "THREAD_LOOP, 0, false"
+    })
+    void a_topic_that_is_created_again_only_explains_an_end_at_that_time(
+            Problem.Kind kind, int secondsLater, boolean explains) {
+        TrafficScene.describe(shop.globalConsumer, TABLE, 1);
+        keepUp(120, 20);
+        Problem ended =
+                Problem.of(kind, "Ended", FindingText.EMPTY, scene.instant().plusSeconds(secondsLater));
+        assertThat(GlobalTableDiagnosis.withCause(ended, application())).isEqualTo(ended);
+
+        scene.traffic.names().learn(Uuid.randomUuid(), TABLE, 1);
+
+        Problem explained = GlobalTableDiagnosis.withCause(ended, application());
+        assertThat(explained.text().contains(TABLE + " was deleted and created again"))
+                .isEqualTo(explains);
+        assertThat(explained.hasKnownCause()).isEqualTo(explains);
     }
 }

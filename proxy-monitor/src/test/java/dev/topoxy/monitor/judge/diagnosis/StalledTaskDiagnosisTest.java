@@ -45,7 +45,7 @@ class StalledTaskDiagnosisTest {
 
     private static Problem explained(Protocol protocol, String topic, int partition) {
         List<TopicUse.Size> sizes = Map.of("large", 4, "small", 2, "apart", 4).entrySet().stream()
-                .map(each -> new TopicUse.Size(each.getKey(), "", each.getValue(), OptionalInt.empty(), NOW))
+                .map(each -> new TopicUse.Size(each.getKey(), "", each.getValue(), OptionalInt.empty(), NOW, Optional.empty()))
                 .toList();
         Application application = Application.builder("shop", NOW)
                 .membership(new Membership(

@@ -72,7 +72,7 @@ class LedgerTest {
     }
 
     private void create(String topic, String id) {
-        topics.put(topic, new TopicUse.Size(topic, id, 1, OptionalInt.empty(), now));
+        topics.put(topic, new TopicUse.Size(topic, id, 1, OptionalInt.empty(), now, Optional.empty()));
         step();
     }
 

@@ -1,0 +1,90 @@
+package dev.topoxy.monitor.judge.diagnosis;
+
+import dev.topoxy.filters.support.HumanReadable;
+import dev.topoxy.monitor.judge.diagnosis.Problem.Kind;
+import dev.topoxy.monitor.model.application.Application;
+import dev.topoxy.monitor.model.expectation.DiagnosisTimeouts;
+import dev.topoxy.monitor.model.restore.Restores.LateTables;
+import dev.topoxy.monitor.model.restore.Restores.LateTables.Cause;
+import dev.topoxy.monitor.observe.traffic.TopicUse;
+import java.time.Instant;
+import java.util.List;
+
+/** Finds global tables that are out of date, and names the table whose topic has ended an instance. */
+final class GlobalTableDiagnosis {
+
+    private GlobalTableDiagnosis() {}
+
+    static List<Problem> of(Application application) {
+        List<LateTables> all = application.restores().lateTables();
+        if (all.isEmpty()) {
+            return List.of();
+        }
+        LateTables first = all.get(0);
+        String others = all.size() == 1
+                ? ""
+                : " The tables of " + HumanReadable.plural(all.size() - 1, "more instance") + " are out of date too.";
+        FindingText text = FindingText.of(evidence(first, application.time()) + others)
+                .detail(
+                        first.lag() == 0
+                                ? ""
+                                : "At its last fetch, it was " + HumanReadable.plural(first.lag(), "offset")
+                                        + " behind.")
+                .evidence("Joins and lookups may use outdated rows.")
+                .then(advice(first.cause()));
+        String title = (first.topics().size() == 1 ? "The global table of " : "The global tables of ")
+                + HumanReadable.names(first.topics()) + (first.topics().size() == 1 ? " is" : " are")
+                + " falling behind";
+        return List.of(Problem.of(Kind.FALLING_BEHIND, "global", title, text, first.since())
+                .inTopic(first.topics().get(0)));
+    }
+
+    private static String evidence(LateTables tables, Instant now) {
+        String lasted = HumanReadable.duration(tables.since(), now);
+        return "The global thread of " + tables.instance()
+                + switch (tables.cause()) {
+                    case SILENT -> " has fetched nothing for " + lasted + ".";
+                    case SLOW -> " has been behind for " + lasted + ".";
+                    case GROWN ->
+                        " does not read the partitions that were added to " + HumanReadable.names(tables.topics())
+                                + " after its start.";
+                };
+    }
+
+    private static FindingText advice(Cause cause) {
+        return cause == Cause.GROWN
+                ? FindingText.EMPTY
+                        .nextStep("Restart each instance, so that it reads all partitions.")
+                        .caution(Caution.GROWN_GLOBAL_TABLE)
+                : FindingText.EMPTY.nextStep("A thread dump shows what the GlobalStreamThread is doing. More instances"
+                        + " do not help, because each reads the whole table.");
+    }
+
+    /** Explains the end of an instance if the topic of a global table was created again just before it. */
+    static Problem withCause(Problem problem, Application application) {
+        if (problem.kind() != Kind.STOPPED
+                && problem.kind() != Kind.INSTANCE_FAILED
+                && !(problem.kind() == Kind.NO_PROGRESS && problem.subject().equals(StopDiagnosis.SILENT))) {
+            return problem;
+        }
+        TopicUse use = application.topicUse();
+        List<String> recreated = use.topics(TopicUse.Kind.READ_GLOBALLY).stream()
+                .filter(topic -> use.size(topic)
+                        .flatMap(TopicUse.Size::lastChange)
+                        .filter(change -> change.isRecreation() && isJustBefore(change.seen(), problem.since()))
+                        .isPresent())
+                .toList();
+        if (recreated.isEmpty()) {
+            return problem;
+        }
+        return problem.explainedBy(ProblemCause.known(FindingText.of("At that time, " + HumanReadable.names(recreated)
+                + (recreated.size() == 1 ? " was" : " were")
+                + " deleted and created again. Kafka Streams stops if the topic of a global table no longer has the"
+                + " offset that it reads.")));
+    }
+
+    /** The end of an instance may be dated by its last heartbeat, which can come before the cause. */
+    private static boolean isJustBefore(Instant cause, Instant end) {
+        return !DiagnosisTimeouts.RESTART.hasPassed(cause, end) && !DiagnosisTimeouts.HEARTBEAT.hasPassed(end, cause);
+    }
+}
