@@ -68,7 +68,7 @@ public final class OffsetFeature implements ObservingFeature, AutoCloseable {
 
     private QueryLane newLane(String name, QueryRound.Pace pace, TaskRunner runner) {
         return new QueryLane(
-                () -> new QueryRound(tracker, queries, traffic.transactions(), pace),
+                () -> new QueryRound(tracker, queries, traffic.transactions(), traffic.names(), pace),
                 runner.newQueue(name),
                 runner.newQueue(name + "-details"),
                 this::ask);

@@ -14,7 +14,7 @@ import org.apache.kafka.common.TopicPartition;
  * @param starts partitions whose log start offset is wanted. The log start offset is only requested if the committed
  *     offset has not moved, because only then can unread records be deleted.
  * @param transactions the first offsets of open transactions whose producers are unknown
- * @param members whether to ask if the group has members
+ * @param members whether to ask if the group has members, and if its topics have grown. No member is known.
  * @param readsCommitted whether to ask for the last stable offsets together with the end offsets
  * @param isShareGroup whether the group is a share group, whose offsets are read with different requests
  */

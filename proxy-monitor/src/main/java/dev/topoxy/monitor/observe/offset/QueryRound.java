@@ -4,7 +4,9 @@ import dev.topoxy.monitor.observe.query.BrokerQueries;
 import dev.topoxy.monitor.observe.query.BrokerQueries.Answers;
 import dev.topoxy.monitor.observe.query.BrokerQueries.Bound;
 import dev.topoxy.monitor.observe.query.IsolatedQueries;
+import dev.topoxy.monitor.observe.query.QueryBudget;
 import dev.topoxy.monitor.observe.traffic.OpenTransactions;
+import dev.topoxy.monitor.observe.traffic.TopicNames;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -17,13 +19,14 @@ import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.AuthorizationException;
 
 /**
  * One round of Topoxy's own queries to the brokers. The queries ask for the committed offsets, log start and end
- * offsets, open transactions and members that the relayed traffic has not shown. A round sends each broker a few
+ * offsets, open transactions, members and new partitions that the relayed traffic has not shown. A round sends each broker a few
  * batched requests at most. If there is more to ask than fits into a round, the groups take turns. Groups that have not
  * used a proxy come last.
  */
@@ -41,6 +44,7 @@ final class QueryRound {
     private final OffsetTracker tracker;
     private final BrokerQueries brokers;
     private final OpenTransactions seen;
+    private final TopicNames names;
     private final Pace pace;
     private final Map<String, OffsetQuestions> groups = new HashMap<>();
 
@@ -60,7 +64,8 @@ final class QueryRound {
      * Creates a round for the groups of one pace. The brokers are not asked about transactions in {@code seen}, which
      * have passed through this proxy.
      */
-    QueryRound(OffsetTracker tracker, BrokerQueries brokers, OpenTransactions seen, Pace pace) {
+    QueryRound(OffsetTracker tracker, BrokerQueries brokers, OpenTransactions seen, TopicNames names, Pace pace) {
+        this.names = names;
         this.pace = pace;
         this.seen = seen;
         this.tracker = tracker;
@@ -119,6 +124,7 @@ final class QueryRound {
         askForStarts();
         askForTransactions();
         askForMembers();
+        askForNewPartitions();
     }
 
     /** Returns the partitions that any group has a question about. */
@@ -264,6 +270,17 @@ final class QueryRound {
                     group.expectMembers();
                     group.queries().brokerHasMembers(any, now);
                 }));
+    }
+
+    /** Only the metadata requests of clients show that a topic has grown, and a group without members sends none. */
+    private void askForNewPartitions() {
+        Set<String> topics = partitions((id, questions) -> questions.members() ? questions.ends() : Set.of()).stream()
+                .map(TopicPartition::topic)
+                .filter(names::hasPartitionCount)
+                .collect(Collectors.toSet());
+        if (!topics.isEmpty() && brokers.budget().allows(QueryBudget.Priority.PROXIED)) {
+            brokers.forBackground().topics().partitionCounts(topics).values().forEach(names::learnGrowth);
+        }
     }
 
     private void fail(TrackedOffsets group, String topic, Throwable error) {

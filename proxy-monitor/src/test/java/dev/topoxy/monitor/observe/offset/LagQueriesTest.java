@@ -7,10 +7,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.topoxy.monitor.model.offset.GroupOffsets;
 import dev.topoxy.monitor.model.offset.PartitionOffsets;
 import dev.topoxy.monitor.share.fleet.Mode;
+import dev.topoxy.monitor.testkit.StubbedTopics;
 import java.lang.reflect.Proxy;
 import java.util.List;
 import java.util.Optional;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.DeleteGroupsRequestData;
 import org.apache.kafka.common.message.DeleteGroupsResponseData;
 import org.junit.jupiter.api.Tag;
@@ -42,6 +44,32 @@ class LagQueriesTest {
 
         world.run(15);
         assertThat(world.queries).isPositive();
+    }
+
+    @Test
+    void records_in_partitions_that_are_added_after_the_stop_are_not_overlooked() {
+        StubbedTopics brokers = new StubbedTopics();
+        brokers.partitions = 2;
+        world.topics = Optional.of(brokers);
+        world.proxy.traffic.names().learn(Uuid.randomUuid(), TOPIC, 2);
+        SimulatedConsumer consumer = running().seenToStart();
+        world.input(0);
+        world.run(60);
+        assertThat(brokers.asked).as("queries while it runs").isEmpty();
+        consumer.stop();
+        world.run(300);
+        assertThat(offsets().lag()).hasValue(0);
+        assertThat(brokers.asked).hasSizeBetween(10, 21);
+
+        brokers.partitions = 3;
+        world.run(40);
+        assertThat(offsets().partitions()).hasSize(3);
+        assertThat(offsets().lag()).as("while the new partition is empty").hasValue(0);
+
+        world.log(2).append(7);
+        world.run(10);
+        assertThat(offsets().lag()).isEmpty();
+        assertThat(offsets().whyUnknown().orElseThrow()).contains("not committed an offset in some partitions");
     }
 
     @Test

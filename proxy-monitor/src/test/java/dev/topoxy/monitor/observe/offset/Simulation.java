@@ -74,6 +74,9 @@ final class Simulation implements FakeQueries {
     /** Whether consumers have {@code auto.offset.reset=latest}. */
     boolean resetsToLatest;
 
+    /** Answers the queries about topics, if a test needs them. */
+    Optional<TopicQueries> topics = Optional.empty();
+
     int queries;
     Duration clockError = Duration.ZERO;
     Mode mode = Mode.GATEWAY;
@@ -266,6 +269,11 @@ final class Simulation implements FakeQueries {
     @Override
     public Optional<String> whyUnavailable() {
         return whyUnavailable;
+    }
+
+    @Override
+    public TopicQueries topics() {
+        return topics.orElseGet(FakeQueries.super::topics);
     }
 
     private boolean answers(Set<?> keys) {
