@@ -87,6 +87,12 @@ public record PartialTopology(
             return new Subtopology(id, sourceTopics, List.of(), repartitionSources, List.of(), List.of());
         }
 
+        /** Returns the input and repartition topics that the subtopology reads. */
+        public List<String> sources() {
+            return Stream.concat(sourceTopics.stream(), repartitionSources.stream())
+                    .toList();
+        }
+
         private int topics() {
             return sourceTopics.size() + repartitionSources.size() + repartitionSinks.size() + changelogs.size();
         }

@@ -76,16 +76,20 @@ public record TopologyTopics(
     public static TopologyTopics ofSources(PartialTopology topology) {
         return new TopologyTopics(
                 topology.subtopologies().stream()
-                        .map(each -> new Subtopology(
-                                each.id(),
-                                Stream.concat(each.sourceTopics().stream(), each.repartitionSources().stream())
-                                        .toList(),
-                                List.of(),
-                                List.of(),
-                                List.of()))
+                        .map(each -> new Subtopology(each.id(), each.sources(), List.of(), List.of(), List.of()))
                         .toList(),
                 Map.of(),
                 List.of());
+    }
+
+    /**
+     * Returns a topology of one subtopology, whose sources all exist.
+     *
+     * @param changelogs as for {@link Subtopology}
+     */
+    public static TopologyTopics ofSubtopology(List<String> sources, List<String> changelogs) {
+        return new TopologyTopics(
+                List.of(new Subtopology("0", sources, List.of(), List.of(), changelogs)), Map.of(), List.of());
     }
 
     private static List<String> names(List<TopicInfo> topics) {

@@ -114,8 +114,12 @@ record AssignmentStatusDiagnosis(Application application, Failure status) {
     private Problem wrongPartitions() {
         Matcher counts = COUNTS.matcher(status.message());
         if (counts.find()) {
-            return PartitionCountDiagnosis.tooFew(
-                    application, counts.group(1), Integer.parseInt(counts.group(3)), counts.group(2), status.first());
+            return PartitionCountDiagnosis.wrongSize(
+                    application,
+                    counts.group(1),
+                    Integer.parseInt(counts.group(3)),
+                    List.of(Integer.parseInt(counts.group(2))),
+                    status.first());
         }
         return problem(
                 Kind.PARTITION_MISMATCH,

@@ -10,6 +10,8 @@ import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Finds topics of a Streams application whose partition counts do not match, under the classic protocol. No broker
@@ -48,10 +50,7 @@ final class PartitionCountDiagnosis {
                 .toList();
     }
 
-    /**
-     * Finds an internal topic with the wrong number of partitions. A changelog must have as many partitions as the
-     * largest source topic of its subtopology. By default, the same is true of a repartition topic.
-     */
+    /** Finds an internal topic with the wrong number of partitions. */
     private static Optional<Problem> internalTopic(
             Application application, List<Size> sources, List<Size> described, Instant since) {
         List<Size> changelogs = described.stream()
@@ -67,35 +66,12 @@ final class PartitionCountDiagnosis {
             return Optional.empty();
         }
         return suspects.stream()
-                .sorted(Comparator.comparing(topic -> fitsAny(topic, sources)))
-                .flatMap(topic -> needed(topic, sources).stream()
-                        .map(needed -> tooFew(application, topic.topic(), topic.partitions(), needed, since)))
+                .map(topic -> new PossibleSizes(application, topic, sources))
+                .sorted(Comparator.comparing(PossibleSizes::mayFit))
+                .flatMap(sizes -> Stream.of(sizes.needed())
+                        .filter(needed -> !needed.isEmpty())
+                        .map(needed -> wrongSize(application, sizes.topic().topic(), sizes.topic().partitions(), needed, since)))
                 .findFirst();
-    }
-
-    private static boolean fitsAny(Size topic, List<Size> sources) {
-        return sources.stream()
-                .anyMatch(source -> !source.topic().equals(topic.topic()) && source.partitions() == topic.partitions());
-    }
-
-    /**
-     * Returns the partition counts that a topic may need, as text such as "6 or 12". Returns empty if the topic's
-     * current count may be correct.
-     */
-    private static Optional<String> needed(Size topic, List<Size> sources) {
-        List<Size> different = sources.stream()
-                .filter(source -> source.partitions() != topic.partitions())
-                .toList();
-        List<Size> changed = different.stream()
-                .filter(source -> source.whenAssigned().orElse(0) == topic.partitions())
-                .toList();
-        return (changed.isEmpty() && !fitsAny(topic, sources) ? different : changed)
-                .stream()
-                        .map(Size::partitions)
-                        .distinct()
-                        .sorted()
-                        .map(String::valueOf)
-                        .reduce((one, other) -> one + " or " + other);
     }
 
     /** Returns whether the leader has exited or started over. A leader that is merely slow does neither. */
@@ -137,14 +113,14 @@ final class PartitionCountDiagnosis {
     }
 
     /** Names the inputs that have the needed number of partitions, or all inputs if no count is that recent. */
-    private static String grownInput(Application application, String needed) {
+    private static String grownInput(Application application, List<Integer> needed) {
         TopicUse use = application.topicUse();
         List<String> inputs = use.inputs().stream()
                 .filter(topic -> !application.isInternal(topic))
                 .toList();
         List<String> fitting = inputs.stream()
                 .filter(topic -> use.size(topic)
-                        .filter(size -> needed.equals(String.valueOf(size.partitions())))
+                        .filter(size -> needed.contains(size.partitions()))
                         .isPresent())
                 .toList();
         List<String> suspects = fitting.isEmpty() ? inputs : fitting;
@@ -153,8 +129,12 @@ final class PartitionCountDiagnosis {
                 .strip();
     }
 
-    /** Returns the problem of an internal topic that no longer fits its input. */
-    static Problem tooFew(Application application, String topic, int partitions, String needed, Instant since) {
+    /**
+     * Returns the problem of an internal topic that does not fit its input.
+     *
+     * @param needed the numbers of partitions of which the topic needs one
+     */
+    static Problem wrongSize(Application application, String topic, int partitions, List<Integer> needed, Instant since) {
         FindingText cause = application.topicUse().sizes().stream()
                 .filter(input -> input.whenAssigned().orElse(0) == partitions && input.partitions() != partitions)
                 .findFirst()
@@ -165,7 +145,8 @@ final class PartitionCountDiagnosis {
                                 + " Otherwise " + grownInput(application, needed)
                                 + " has got more partitions, so keys have moved to other tasks."));
         String title = (topic.endsWith("-changelog") ? "Changelog " : "Topic ") + topic + " has "
-                + HumanReadable.plural(partitions, "partition") + " and needs " + needed;
+                + HumanReadable.plural(partitions, "partition") + " and needs "
+                + needed.stream().map(String::valueOf).collect(Collectors.joining(" or "));
         FindingText text = cause.nextStep("If an input has grown, keep the state: call `repartition()` with "
                         + HumanReadable.plural(partitions, "partition") + " where the records have the state's keys.")
                 .caution(Caution.GROWN_INPUT);

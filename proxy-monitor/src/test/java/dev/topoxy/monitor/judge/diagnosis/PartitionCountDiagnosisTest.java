@@ -1,0 +1,70 @@
+package dev.topoxy.monitor.judge.diagnosis;
+
+import static dev.topoxy.monitor.testkit.TrafficScene.describe;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.topoxy.filters.coordinator.version.ObservedTopologyState;
+import dev.topoxy.filters.topology.PartialTopology;
+import dev.topoxy.filters.topology.PartialTopology.Subtopology;
+import dev.topoxy.monitor.model.application.Application;
+import dev.topoxy.monitor.testkit.TrafficScene;
+import dev.topoxy.monitor.testkit.TrafficScene.Instance;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+/** A classic leader fails. One subtopology merges {@code orders} and {@code returns}, and another reads {@code prices}. */
+class PartitionCountDiagnosisTest {
+
+    private static final String CHANGELOG = "shop-totals-changelog";
+    private static final PartialTopology TOPOLOGY = new PartialTopology(List.of(
+            Subtopology.reading("0", List.of("orders", "returns"), List.of()),
+            Subtopology.reading("1", List.of("prices"), List.of())));
+
+    private final TrafficScene scene = new TrafficScene();
+    private final Instance shop = scene.start("shop");
+
+    @Test
+    void a_changelog_is_too_small_although_it_fits_the_smaller_of_two_merged_inputs() {
+        join(2, 6, 6);
+
+        assertThat(problems(Optional.of(TOPOLOGY)))
+                .map(Problem::title)
+                .containsExactly("Changelog " + CHANGELOG + " has 2 partitions and needs 6");
+        assertThat(problems(Optional.empty())).isEmpty();
+    }
+
+    @Test
+    void a_changelog_may_belong_to_any_subtopology() {
+        join(3, 6, 2);
+
+        assertThat(problems(Optional.of(TOPOLOGY))).isEmpty();
+    }
+
+    @Test
+    void the_subtopologies_of_a_version_with_other_inputs_are_ignored() {
+        join(3, 6, 8);
+        PartialTopology earlier = new PartialTopology(TOPOLOGY.subtopologies().subList(0, 1));
+
+        assertThat(problems(Optional.of(earlier)).get(0).title()).endsWith("needs 3 or 6 or 8");
+        assertThat(problems(Optional.of(TOPOLOGY)).get(0).title()).endsWith("needs 6 or 8");
+    }
+
+    /** Lets the leader look at its inputs and at a changelog with 2 partitions. */
+    private void join(int orders, int returns, int prices) {
+        describe(shop.consumer, "orders", orders);
+        describe(shop.consumer, "returns", returns);
+        describe(shop.consumer, "prices", prices);
+        shop.join("orders", "returns", "prices");
+        describe(shop.admin, CHANGELOG, 2);
+        scene.pass(30);
+    }
+
+    private List<Problem> problems(Optional<PartialTopology> seen) {
+        return PartitionCountDiagnosis.of(Application.builder("shop", scene.instant())
+                .topology(new ObservedTopologyState(seen, scene.instant(), Optional.empty(), Optional.empty(), List.of()))
+                .topicUse(scene.topicUse("shop"))
+                .errors(scene.errors("shop"))
+                .build());
+    }
+}
