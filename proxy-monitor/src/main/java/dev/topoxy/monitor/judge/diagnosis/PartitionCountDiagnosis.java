@@ -70,7 +70,12 @@ final class PartitionCountDiagnosis {
                 .sorted(Comparator.comparing(PossibleSizes::mayFit))
                 .flatMap(sizes -> Stream.of(sizes.needed())
                         .filter(needed -> !needed.isEmpty())
-                        .map(needed -> wrongSize(application, sizes.topic().topic(), sizes.topic().partitions(), needed, since)))
+                        .map(needed -> wrongSize(
+                                application,
+                                sizes.topic().topic(),
+                                sizes.topic().partitions(),
+                                needed,
+                                since)))
                 .findFirst();
     }
 
@@ -134,7 +139,36 @@ final class PartitionCountDiagnosis {
      *
      * @param needed the numbers of partitions of which the topic needs one
      */
-    static Problem wrongSize(Application application, String topic, int partitions, List<Integer> needed, Instant since) {
+    static Problem wrongSize(
+            Application application, String topic, int partitions, List<Integer> needed, Instant since) {
+        String title = (topic.endsWith("-changelog") ? "Changelog " : "Topic ") + topic + " has "
+                + HumanReadable.plural(partitions, "partition") + " and needs "
+                + needed.stream().map(String::valueOf).collect(Collectors.joining(" or "));
+        FindingText text =
+                hasRun(application) ? afterRun(application, partitions, needed) : beforeFirstRun(partitions, needed);
+        return Problem.of(Problem.Kind.PARTITION_MISMATCH, topic, title, text, since)
+                .inTopic(topic)
+                .withCommand(ShellCommand.DESCRIBE_TOPIC, topic);
+    }
+
+    private static boolean hasRun(Application application) {
+        return application.errors().lastAssigned().isPresent()
+                || application.offsets().partitions().stream()
+                        .anyMatch(each -> each.commit().isPresent());
+    }
+
+    /** The application may also have run unseen, so the advice depends on what the user knows. */
+    private static FindingText beforeFirstRun(int partitions, List<Integer> needed) {
+        FindingText text = FindingText.of("Topoxy knows of no earlier run. If this is the first start, the topic was"
+                + " created with the wrong number of partitions.");
+        if (needed.size() == 1 && needed.get(0) > partitions) {
+            text = text.nextStep("In that case, raise it to " + needed.get(0) + " partitions.")
+                    .caution(Caution.ADD_PARTITIONS);
+        }
+        return text.nextStep("If the application has run before, see docs/problems.md#partition_mismatch.");
+    }
+
+    private static FindingText afterRun(Application application, int partitions, List<Integer> needed) {
         FindingText cause = application.topicUse().sizes().stream()
                 .filter(input -> input.whenAssigned().orElse(0) == partitions && input.partitions() != partitions)
                 .findFirst()
@@ -144,14 +178,8 @@ final class PartitionCountDiagnosis {
                         "If a new version has changed the input or its repartitioning, roll it back, which keeps the state."
                                 + " Otherwise " + grownInput(application, needed)
                                 + " has got more partitions, so keys have moved to other tasks."));
-        String title = (topic.endsWith("-changelog") ? "Changelog " : "Topic ") + topic + " has "
-                + HumanReadable.plural(partitions, "partition") + " and needs "
-                + needed.stream().map(String::valueOf).collect(Collectors.joining(" or "));
-        FindingText text = cause.nextStep("If an input has grown, keep the state: call `repartition()` with "
+        return cause.nextStep("If an input has grown, keep the state: call `repartition()` with "
                         + HumanReadable.plural(partitions, "partition") + " where the records have the state's keys.")
                 .caution(Caution.GROWN_INPUT);
-        return Problem.of(Problem.Kind.PARTITION_MISMATCH, topic, title, text, since)
-                .inTopic(topic)
-                .withCommand(ShellCommand.DESCRIBE_TOPIC, topic);
     }
 }

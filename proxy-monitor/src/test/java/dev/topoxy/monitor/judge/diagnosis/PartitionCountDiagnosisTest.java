@@ -50,6 +50,29 @@ class PartitionCountDiagnosisTest {
         assertThat(problems(Optional.of(TOPOLOGY)).get(0).title()).endsWith("needs 6 or 8");
     }
 
+    @Test
+    void only_an_application_that_is_not_known_to_have_run_may_add_partitions_to_its_changelog() {
+        join(6, 6, 6);
+        assertThat(problems(Optional.empty()).get(0).text())
+                .contains("first start", "raise it to 6", Caution.ADD_PARTITIONS.template())
+                .doesNotContain("roll it back", "repartition()");
+
+        shop.assigned();
+        join(8, 8, 8);
+        assertThat(problems(Optional.empty()).get(0).text())
+                .contains("repartition()")
+                .doesNotContain("first start", "raise it");
+    }
+
+    @Test
+    void a_changelog_that_is_too_large_gets_no_further_partitions() {
+        join(1, 1, 1);
+
+        assertThat(problems(Optional.empty()).get(0).text())
+                .contains("first start")
+                .doesNotContain("raise it");
+    }
+
     /** Lets the leader look at its inputs and at a changelog with 2 partitions. */
     private void join(int orders, int returns, int prices) {
         describe(shop.consumer, "orders", orders);
@@ -62,7 +85,8 @@ class PartitionCountDiagnosisTest {
 
     private List<Problem> problems(Optional<PartialTopology> seen) {
         return PartitionCountDiagnosis.of(Application.builder("shop", scene.instant())
-                .topology(new ObservedTopologyState(seen, scene.instant(), Optional.empty(), Optional.empty(), List.of()))
+                .topology(
+                        new ObservedTopologyState(seen, scene.instant(), Optional.empty(), Optional.empty(), List.of()))
                 .topicUse(scene.topicUse("shop"))
                 .errors(scene.errors("shop"))
                 .build());
