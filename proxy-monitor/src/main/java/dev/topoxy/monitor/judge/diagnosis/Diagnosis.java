@@ -32,6 +32,7 @@ public final class Diagnosis {
             TransactionDiagnosis::of,
             // Records wait.
             LagDiagnosis::of,
+            StalledTaskDiagnosis::of,
             RestoreDiagnosis::of,
             GlobalTableDiagnosis::of,
             // Records are lost or processed twice.
