@@ -11,6 +11,7 @@ import dev.topoxy.monitor.share.fleet.SavedFleetSummaries.Saved;
 import dev.topoxy.monitor.share.fleet.Summaries.Source;
 import dev.topoxy.monitor.share.fleet.Summaries.Summary;
 import dev.topoxy.monitor.share.fleet.SummarySections.Section;
+import dev.topoxy.monitor.share.transport.FleetTopic;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -40,6 +41,9 @@ import org.apache.kafka.common.Uuid;
  *
  * <p>For example, with an interval of 10 s, a sidecar crashes after its summary at 12:00:00. From 12:00:30, that
  * summary is old. It is forgotten an hour after it arrived.
+ *
+ * <p>A summary that arrives late (see {@link Delivery}) keeps its proxy from counting as vanished, but it only covers the
+ * time until it was sent.
  */
 public final class Fleet {
 
@@ -204,7 +208,10 @@ public final class Fleet {
         return new ObservedPeriod(
                 from,
                 observedUntil(groupId),
-                groups.gaps().whyIncomplete(groupId, groups.now()).or(() -> whyUnobserved(groupId)));
+                groups.gaps()
+                        .whyIncomplete(groupId, groups.now())
+                        .or(() -> whyUnobserved(groupId))
+                        .or(() -> whyLate(groupId)));
     }
 
     private Instant resumedAt(String groupId) {
@@ -221,7 +228,7 @@ public final class Fleet {
     private Instant observedUntil(String groupId) {
         Duration oldest = summaries.of(groupId).stream()
                 .filter(this::isCurrent)
-                .map(this::age)
+                .map(this::sinceSent)
                 .max(Comparator.naturalOrder())
                 .orElse(Duration.ZERO);
         return groups.now().minus(oldest);
@@ -237,6 +244,16 @@ public final class Fleet {
         // proxies. So for a group with clients here, only an interruption of the reading counts.
         return coverage.filter(reading -> !isHere || !reading.isUninterrupted())
                 .flatMap(reading -> reading.whyIncomplete(!isHere));
+    }
+
+    /** Returns a reason if the last summary of a running proxy would be old, had it arrived on time. */
+    private Optional<String> whyLate(String groupId) {
+        Duration expiry = interval.multipliedBy(INTERVALS_TO_EXPIRY);
+        return summaries.of(groupId).stream()
+                .filter(summary -> isCurrent(summary) && !summary.delivery().delay().isZero())
+                .filter(summary -> sinceSent(summary).compareTo(expiry) > 0)
+                .findAny()
+                .map(any -> "The summaries of another proxy arrive late.");
     }
 
     private List<Member> membersOf(String groupId, Predicate<Summary> selection) {
@@ -342,7 +359,7 @@ public final class Fleet {
     /** Returns this proxy's summary of a group and the last summaries from other proxies, to be saved for a restart. */
     public SavedFleetSummaries save(String groupId) {
         Membership here = groups.membership(groupId).orElse(Membership.NONE);
-        Summary own = new Summary(self, here, sections.snapshots(groupId), nanoTime.getAsLong(), false);
+        Summary own = new Summary(self, here, sections.snapshots(groupId), Delivery.local(nanoTime.getAsLong()), false);
         return new SavedFleetSummaries(Stream.concat(Stream.of(own), summaries.of(groupId).stream())
                 .filter(summary -> !summary.isEmpty())
                 .map(summary -> Saved.of(summary, groups.now().minus(age(summary))))
@@ -420,6 +437,10 @@ public final class Fleet {
         return Duration.ofNanos(nanoTime.getAsLong() - summary.receivedNanos());
     }
 
+    private Duration sinceSent(Summary summary) {
+        return age(summary).plus(summary.delivery().delay());
+    }
+
     private boolean isCurrent(Summary summary) {
         long completeUntil = coverage.map(SummaryCoverage::completeUntil).orElseGet(nanoTime::getAsLong);
         return !summary.isRestored()
@@ -448,12 +469,21 @@ public final class Fleet {
         }
     }
 
+    /** Returns the delivery of a summary that is arriving now, and was sent at a time on its proxy's clock. */
+    Delivery deliveryOf(String groupId, Uuid proxy, long sentMillis) {
+        long now = nanoTime.getAsLong();
+        return summaries
+                .find(new Source(groupId, proxy))
+                .map(previous -> previous.delivery().next(sentMillis, now, FleetTopic.fetchWait(interval)))
+                .orElseGet(() -> Delivery.onTime(sentMillis, now));
+    }
+
     /**
      * Replaces the summary that another proxy has sent about a group. If memory is short, only old summaries are evicted.
      */
-    void replace(String groupId, Uuid proxy, Membership membership, Map<String, Record> snapshots) {
+    void replace(String groupId, Uuid proxy, Membership membership, Map<String, Record> snapshots, Delivery delivery) {
         Source source = new Source(groupId, proxy);
-        Summary summary = new Summary(proxy, membership, snapshots, nanoTime.getAsLong(), false);
+        Summary summary = new Summary(proxy, membership, snapshots, delivery, false);
         if (!summaries.tryPut(source, summary, known -> !isCurrent(known))) {
             summaryIgnored();
         }

@@ -15,6 +15,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -305,15 +306,20 @@ public final class FleetExchange implements FleetTransport.Receiver, AutoCloseab
 
     private void readSummary(String groupId, Uuid proxy, MessageInput in) throws IOException {
         SummaryPreamble.skip(in);
-        if (in.readBoolean()) {
-            MetricsReports reports = ReportsCodec.read(in, proxy, nanoTime.getAsLong());
-            metrics.ifPresent(exchange -> exchange.table().replace(groupId, proxy, reports));
+        Optional<MetricsReports> reports =
+                in.readBoolean() ? Optional.of(ReportsCodec.read(in, proxy, nanoTime.getAsLong())) : Optional.empty();
+        long sentMillis = SummarySections.readSentMillis(in);
+        Delivery delivery = fleet.deliveryOf(groupId, proxy, sentMillis);
+        // Metrics describe the present, so those of a summary whose successor is already due are left out.
+        if (reports.isPresent() && delivery.delay().compareTo(fleet.interval()) <= 0) {
+            metrics.ifPresent(exchange -> exchange.table().replace(groupId, proxy, reports.get()));
         }
-        Map<String, Record> snapshots = fleet.sections().read(in, clock.instant());
+        Instant sentHere = clock.instant().minus(delivery.delay());
+        Map<String, Record> snapshots = fleet.sections().read(in, Instant.ofEpochMilli(sentMillis), sentHere);
         if (!(snapshots.remove(SummarySections.MEMBERSHIP) instanceof Membership membership)) {
             throw new IOException("its members are missing or unreadable");
         }
-        fleet.replace(groupId, proxy, membership, snapshots);
+        fleet.replace(groupId, proxy, membership, snapshots, delivery);
     }
 
     /**

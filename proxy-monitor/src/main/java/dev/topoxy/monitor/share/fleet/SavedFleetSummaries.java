@@ -51,7 +51,7 @@ public record SavedFleetSummaries(List<Saved> summaries) {
             Map<String, Record> sections = RecordBytes.readAll(decode(lines), known::typeOf);
             Membership membership =
                     sections.remove(SummarySections.MEMBERSHIP) instanceof Membership read ? read : Membership.NONE;
-            return new Summary(Uuid.fromString(proxy), membership, sections, receivedNanos, true);
+            return new Summary(Uuid.fromString(proxy), membership, sections, Delivery.local(receivedNanos), true);
         }
 
         private static byte[] decode(List<String> lines) {

@@ -8,6 +8,7 @@ import dev.topoxy.monitor.observe.group.RetentionPeriods;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.LongSupplier;
@@ -39,22 +40,26 @@ final class Summaries {
             Packed<Membership> members,
             Set<String> sectionNames,
             Packed<Sections> features,
-            long receivedNanos,
+            Delivery delivery,
             boolean isRestored) {
 
         Summary(
                 Uuid proxy,
                 Membership membership,
                 Map<String, Record> sections,
-                long receivedNanos,
+                Delivery delivery,
                 boolean isRestored) {
             this(
                     proxy,
                     Packed.of(membership),
                     sections.keySet().stream().map(String::intern).collect(Collectors.toUnmodifiableSet()),
                     Packed.of(new Sections(sections)),
-                    receivedNanos,
+                    delivery,
                     isRestored);
+        }
+
+        long receivedNanos() {
+            return delivery.receivedNanos();
         }
 
         Membership membership() {
@@ -98,6 +103,10 @@ final class Summaries {
             summaries.find(new Source(groupId, proxy)).ifPresent(all::add);
         }
         return all;
+    }
+
+    Optional<Summary> find(Source source) {
+        return summaries.find(source);
     }
 
     /** Keeps a summary for another {@link RetentionPeriods#RECENT}. */

@@ -73,11 +73,20 @@ final class SummarySections {
         RecordCodec.write(snapshots, out);
     }
 
-    /** Returns the sections that this proxy knows and can read, in a new map. */
-    Map<String, Record> read(MessageInput in, Instant now) throws IOException {
-        Instant sent = Instant.ofEpochMilli(in.readLong());
-        long skewSeconds = Duration.between(sent, now).plusMillis(500).toSeconds();
-        RecordCodec codec = new RecordCodec(time -> localTime(time, skewSeconds, sent, now));
+    /** Reads the time on the sender's clock that precedes the sections, in milliseconds. */
+    static long readSentMillis(MessageInput in) throws IOException {
+        return in.readLong();
+    }
+
+    /**
+     * Returns the sections that this proxy knows and can read, in a new map.
+     *
+     * @param sent when the summary was sent, on the sender's clock
+     * @param sentHere the same moment on this proxy's clock
+     */
+    Map<String, Record> read(MessageInput in, Instant sent, Instant sentHere) throws IOException {
+        long skewSeconds = Duration.between(sent, sentHere).plusMillis(500).toSeconds();
+        RecordCodec codec = new RecordCodec(time -> localTime(time, skewSeconds, sent, sentHere));
         return codec.readAll(in, this::typeOf);
     }
 
@@ -86,12 +95,12 @@ final class SummarySections {
      * seconds, so that the result does not vary with the latency of each message. A time in the sender's past is never
      * moved into the future, and {@link Instant#EPOCH} is not changed.
      */
-    private static Instant localTime(Instant time, long skewSeconds, Instant sent, Instant now) {
+    private static Instant localTime(Instant time, long skewSeconds, Instant sent, Instant sentHere) {
         Instant local = time.plusSeconds(skewSeconds);
         if (!time.isAfter(Instant.EPOCH) || local.isBefore(Instant.EPOCH)) {
             return Instant.EPOCH;
         }
-        Instant latest = time.isAfter(sent) ? now.plus(MAX_FUTURE) : now;
+        Instant latest = time.isAfter(sent) ? sentHere.plus(MAX_FUTURE) : sentHere;
         return local.isAfter(latest) ? latest : local;
     }
 }

@@ -2,6 +2,7 @@ package dev.topoxy.monitor.share.fleet;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongSupplier;
 
@@ -11,14 +12,19 @@ public final class FleetLink {
     private FleetLink() {}
 
     public static void send(FleetExchange sender, List<FleetExchange> receivers) {
+        sendLater(sender, receivers).run();
+    }
+
+    /** Sends a round of summaries, which arrive when you run the result. */
+    public static Runnable sendLater(FleetExchange sender, List<FleetExchange> receivers) {
+        List<Runnable> deliveries = new ArrayList<>();
         try {
-            sender.sendRound((group, message) -> {
-                receivers.forEach(receiver -> receiver.receive(group, message));
-                return true;
-            });
+            sender.sendRound((group, message) ->
+                    deliveries.add(() -> receivers.forEach(receiver -> receiver.receive(group, message))));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+        return () -> deliveries.forEach(Runnable::run);
     }
 
     /** Tells a proxy that the summaries of the others no longer arrive. */

@@ -12,13 +12,17 @@ import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatResponseData;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Passes the snapshots of a feature between proxies as the topic would. */
 class SharedSectionTest {
@@ -39,9 +43,10 @@ class SharedSectionTest {
         private final Fleet fleet;
         private final FleetExchange exchange;
         private final SharedSection<Commit> shared;
+        private Duration jump = Duration.ZERO;
 
         private Proxy(Mode mode, Duration skew) {
-            clock = () -> START.plus(skew).plusNanos(nanos.get());
+            clock = () -> START.plus(skew).plus(jump).plusNanos(nanos.get());
             fleet = new Fleet(new GroupRegistry(share, nanos::get, clock), INTERVAL, share, nanos::get);
             exchange = new FleetExchange(fleet, mode, Optional.empty(), share, nanos::get, clock);
             shared = fleet.share(
@@ -79,6 +84,62 @@ class SharedSectionTest {
 
         assertThat(viewer.fleet.groupIds()).containsExactly("shop");
         assertThat(viewer.shared.current("shop")).containsExactly(new Commit(1, START), new Commit(2, START));
+    }
+
+    @Test
+    void summaries_that_have_waited_for_the_brokers_keep_their_times() throws IOException {
+        Proxy ahead = new Proxy(Mode.SIDECAR, Duration.ofHours(3)).commit("shop", 1);
+        ahead.sendTo(viewer);
+        List<byte[]> waiting = new ArrayList<>();
+        for (int offset = 2; offset <= 3; offset++) {
+            pass(INTERVAL);
+            waiting.add(ahead.commit("shop", offset).exchange.summary("shop").orElseThrow());
+        }
+        pass(Duration.ofSeconds(70));
+
+        for (int i = 0; i < waiting.size(); i++) {
+            viewer.exchange.receive("shop", waiting.get(i));
+            Instant sent = START.plus(INTERVAL.multipliedBy(i + 1));
+            assertThat(viewer.shared.current("shop")).containsExactly(new Commit(i + 2, sent));
+            assertThat(viewer.fleet.observed("shop").to()).isEqualTo(sent);
+            assertThat(viewer.fleet.observed("shop").whyIncomplete())
+                    .get()
+                    .asString()
+                    .contains("late");
+        }
+
+        pass(INTERVAL);
+        ahead.commit("shop", 4).sendTo(viewer);
+        assertOnTime(4);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"-7200, 0", "7200, 0", "0, -7200", "0, 7200"})
+    void a_jump_of_either_clock_is_no_delay(int senderSeconds, int receiverSeconds) throws IOException {
+        sidecar.commit("shop", 1).sendTo(viewer);
+        pass(INTERVAL);
+        sidecar.jump = Duration.ofSeconds(senderSeconds);
+        viewer.jump = Duration.ofSeconds(receiverSeconds);
+        sidecar.commit("shop", 2).sendTo(viewer);
+
+        assertOnTime(2);
+    }
+
+    @Test
+    void a_clock_that_was_set_back_during_a_silence_only_affects_one_summary() throws IOException {
+        sidecar.commit("shop", 1).sendTo(viewer);
+        pass(Duration.ofMinutes(2));
+        sidecar.jump = Duration.ofMinutes(-1);
+        sidecar.sendTo(viewer);
+        pass(INTERVAL);
+        sidecar.commit("shop", 2).sendTo(viewer);
+
+        assertOnTime(2);
+    }
+
+    private void assertOnTime(long offset) {
+        assertThat(viewer.shared.current("shop")).containsExactly(new Commit(offset, viewer.clock.instant()));
+        assertThat(viewer.fleet.observed("shop")).isEqualTo(ObservedPeriod.until(viewer.clock.instant()));
     }
 
     @Test
