@@ -57,8 +57,8 @@ public record ObservedPartition(
      *
      * @param offset negative if the group has none
      * @param streamTime the timestamp that Kafka Streams has put into the commit's metadata, or a negative number
-     * @param since when a proxy first saw this offset
-     * @param confirmedAt when a broker last accepted or returned this offset
+     * @param since when a proxy first saw this offset; for a query, the time of the response
+     * @param confirmedAt when a broker last accepted or returned this offset; for a query, the time of the request
      */
     public record Commit(long offset, long streamTime, Instant since, Instant confirmedAt) {}
 

@@ -190,7 +190,7 @@ final class QueryRound {
 
     private void recordCommit(String groupId, TrackedPartition partition, CommittedOffset offset, long askedAt) {
         long before = partition.commit().offset();
-        partition.commit().named(offset, askedAt);
+        partition.commit().named(offset, askedAt, tracker.millis());
         if (partition.commit().offset() == before) {
             unchanged.computeIfAbsent(groupId, first -> new HashSet<>()).add(partition.name());
         } else if (partition.commit().offset() < 0) {

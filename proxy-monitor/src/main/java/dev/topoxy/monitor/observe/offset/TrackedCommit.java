@@ -22,7 +22,7 @@ final class TrackedCommit {
 
     /** Records a commit that this proxy has relayed. Returns whether a different member made the previous commit. */
     boolean accepted(CommittedOffset commit, String member, long now) {
-        confirm(commit, now);
+        confirm(commit, now, now);
         passedAt = now;
         offeredAt = ClockReading.NEVER;
         if (member.equals(memberId)) {
@@ -32,23 +32,33 @@ final class TrackedCommit {
         return true;
     }
 
+    /** Records the offset from an OffsetFetch response whose request has no time of its own. */
+    void named(CommittedOffset commit, long time) {
+        named(commit, time, time);
+    }
+
     /**
-     * Records the offset from an OffsetFetch response. An offset below the known offset is ignored if a commit was
-     * relayed at about the time of the request, because the response may be older than that commit.
+     * Records the offset from an OffsetFetch response. The offset was true at some time between the request and the
+     * response. So it is only confirmed as of the request, and may have been committed as late as the response.
+     *
+     * <p>An offset below the known offset is ignored if a commit was relayed at about the time of the request, because
+     * the response may be older than that commit.
      */
-    void named(CommittedOffset commit, long askedAt) {
+    void named(CommittedOffset commit, long askedAt, long answeredAt) {
         if (commit.offset() >= offset || askedAt - passedAt >= ObservedPartition.SAME_TIME.toMillis()) {
-            confirm(commit, Math.max(askedAt, confirmedAt));
+            confirm(commit, Math.max(askedAt, confirmedAt), Math.max(answeredAt, confirmedAt));
         }
     }
 
-    private void confirm(CommittedOffset commit, long time) {
+    private void confirm(CommittedOffset commit, long earliest, long latest) {
         if (since == ClockReading.NEVER || Math.max(-1, commit.offset()) != offset) {
             offset = Math.max(-1, commit.offset());
             streamTime = commit.streamTime();
-            since = time;
+            since = latest;
         }
-        confirmedAt = time;
+        // The commit itself may still have been in the backlog when a query returned its offset.
+        since = Math.min(since, latest);
+        confirmedAt = earliest;
     }
 
     /** Records that an open transaction includes an offset. */

@@ -112,6 +112,9 @@ final class SimulatedConsumer {
     /** How far the timestamps of its records are ahead of the clock. */
     Duration lead = Duration.ofMinutes(-10);
 
+    /** Whether its commits have the stream time as metadata. The simulated queries return no metadata. */
+    boolean commitsStreamTime = true;
+
     /** The highest timestamp that it has committed. */
     private long streamTime;
 
@@ -327,8 +330,9 @@ final class SimulatedConsumer {
     /** Sends a commit with the stream time. */
     void commit(TopicPartition each, long offset, String member, Errors result) {
         streamTime = Math.max(streamTime, world.now().plus(lead).toEpochMilli());
-        byte[] metadata =
-                ByteBuffer.allocate(9).put((byte) 2).putLong(streamTime).array();
+        byte[] metadata = commitsStreamTime
+                ? ByteBuffer.allocate(9).put((byte) 2).putLong(streamTime).array()
+                : new byte[0];
         exchange(
                 8,
                 new OffsetCommitRequestData()

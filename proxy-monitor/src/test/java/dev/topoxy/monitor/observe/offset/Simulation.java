@@ -78,6 +78,10 @@ final class Simulation implements FakeQueries {
     Optional<TopicQueries> topics = Optional.empty();
 
     int queries;
+
+    /** Runs once, while the next query for commits waits for its response. */
+    Optional<Runnable> duringNextQuery = Optional.empty();
+
     Duration clockError = Duration.ZERO;
     Mode mode = Mode.GATEWAY;
     Protocol protocol = Protocol.CONSUMER;
@@ -288,6 +292,9 @@ final class Simulation implements FakeQueries {
         if (!answers(partitions.keySet())) {
             return Answers.notAsked();
         }
+        Optional<Runnable> meanwhile = duringNextQuery;
+        duringNextQuery = Optional.empty();
+        meanwhile.ifPresent(Runnable::run);
         if (denied) {
             return new Answers<>(Map.of(), Map.of(GROUP, new GroupAuthorizationException("denied")));
         }
