@@ -29,6 +29,7 @@ import dev.topoxy.monitor.observe.backlog.MissedTraffic;
 import dev.topoxy.monitor.observe.backlog.Observations;
 import dev.topoxy.monitor.observe.group.ConsumerGroups;
 import dev.topoxy.monitor.observe.group.GroupRegistry;
+import dev.topoxy.monitor.observe.group.ProcessPauseDetector;
 import dev.topoxy.monitor.observe.group.StreamsRosters;
 import dev.topoxy.monitor.observe.group.classic.ClassicGroups;
 import dev.topoxy.monitor.observe.offset.OffsetFeature;
@@ -185,7 +186,7 @@ public final class Monitor implements AutoCloseable {
                 runner);
         // This tick has its own queue, so that a slow diagnosis is not mistaken for a pause of the whole process.
         signsOfLife = runner.newQueue("alive-" + setup.cluster());
-        signsOfLife.repeat(() -> Application.INTERVAL, groups.pauses()::tick);
+        signsOfLife.repeat(() -> ProcessPauseDetector.TICK_INTERVAL, groups.pauses()::tick);
         brokerChecks = runner.newQueue("brokers-" + setup.cluster());
         diagnoses = runner.newQueue("diagnosis-" + setup.cluster());
         diagnoses.repeat(() -> Application.INTERVAL, () -> diagnose(waits));

@@ -32,7 +32,8 @@ final class WaitObservers implements WaitSource {
     private final SharedSection<BrokerObstacles> obstaclesElsewhere;
 
     WaitObservers(MonitorSetup setup, TrafficTracker traffic, Fleet fleet, Checkpoints checkpoints, ModelClock clock) {
-        brokers = new BrokerTracker(traffic, setup.groupsShare().part(MonitorHeapParts.TRAFFIC), clock);
+        brokers = new BrokerTracker(
+                traffic, fleet.groups().pauses()::lateness, setup.groupsShare().part(MonitorHeapParts.TRAFFIC), clock);
         activity = new ActivityTracker(traffic.attribution(), brokers, setup.telemetryShare(), clock::nanoTime);
         readers = new ChangelogReaders(traffic, fleet, checkpoints, setup.groupsShare(), clock);
         // These measurements cause no message to other proxies. They are only added to the messages that the traffic of

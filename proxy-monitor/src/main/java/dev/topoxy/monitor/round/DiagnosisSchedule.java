@@ -59,6 +59,7 @@ final class DiagnosisSchedule {
         return DiagnosisTimeouts.STEADY.hasPassed(period.from, period.to)
                 // After a delay of the diagnosis itself, the last result is too old to stand for another run.
                 && !DiagnosisTimeouts.OFFSETS.hasPassed(period.to, observed.to())
+                && DiagnosisTimeouts.OFFSETS.hasPassed(observed.readLateAt(), period.to)
                 && observed.isComplete()
                 && observed.from().isBefore(period.from);
     }

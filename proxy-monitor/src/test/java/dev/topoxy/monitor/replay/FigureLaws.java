@@ -40,7 +40,7 @@ final class FigureLaws {
     private static final double LEAST_SHARE_OF_RECORDS = 0.5;
 
     /** A proxy notices a longer pause, and then marks its lags as estimates. */
-    private static final long UNNOTICED_PAUSE = 20_000;
+    private static final long UNNOTICED_PAUSE = 10_000;
 
     private static final long LONGEST_SILENCE = 60_000;
     private static final Set<ApiKeys> ALL_APIS = EnumSet.allOf(ApiKeys.class);

@@ -80,6 +80,11 @@ record GroupSituation(
                 < DiagnosisTimeouts.OFFSETS.duration().toMillis();
     }
 
+    /** Returns whether an offset that counts as current may have been read late, and so be older than it seems. */
+    boolean mayHaveLateOffsets() {
+        return !DiagnosisTimeouts.OFFSETS.hasPassed(application.observed().readLateAt(), application.time());
+    }
+
     /** Returns why Topoxy cannot find out the offsets that are missing. */
     Optional<String> whyUnknown() {
         return application.observed().whyIncomplete().or(facts::whyUnknown);

@@ -184,7 +184,8 @@ record PartitionAssessment(
     private boolean isLagEstimated(ObservedPartition facts) {
         return facts.commit().isEmpty()
                 || (facts.committed() < 0 && figures.lag().records() > 0)
-                || group.application().followsPause();
+                || group.application().followsPause()
+                || group.mayHaveLateOffsets();
     }
 
     private Commit commit(ObservedPartition facts, ObservedPartition.Commit commit) {

@@ -7,6 +7,7 @@ import dev.topoxy.core.filter.ObservingFeature;
 import dev.topoxy.core.limit.BoundedMap;
 import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.filters.support.ModelClock;
+import dev.topoxy.monitor.observe.group.Lateness;
 import dev.topoxy.monitor.observe.traffic.ClientAttribution;
 import dev.topoxy.monitor.observe.traffic.TrafficTracker;
 import java.time.Duration;
@@ -19,6 +20,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
@@ -46,12 +48,10 @@ public final class BrokerTracker implements ObservingFeature {
      */
     private static final Duration REMOVAL = Duration.ofMinutes(15);
 
-    /** An event loop reads a response within this time of its arrival, also on a busy machine. */
-    private static final Duration LATE_READ = Duration.ofSeconds(10);
-
     private record Referral(String groupId, int broker) {}
 
     private final TrafficTracker traffic;
+    private final Supplier<Lateness> lateness;
     private final ModelClock clock;
     private final StallLog stalls;
 
@@ -80,8 +80,9 @@ public final class BrokerTracker implements ObservingFeature {
     /** The ids of the brokers that are unreachable but not down. Can be read without the lock. */
     private volatile Set<Integer> unreachable = Set.of();
 
-    public BrokerTracker(TrafficTracker traffic, HeapShare share, ModelClock clock) {
+    public BrokerTracker(TrafficTracker traffic, Supplier<Lateness> lateness, HeapShare share, ModelClock clock) {
         this.traffic = traffic;
+        this.lateness = lateness;
         this.clock = clock;
         stalls = new StallLog(clock::nanoTime);
         referrals = BoundedMap.firstCome(share, REMOVAL, clock::nanoTime, (key, time) -> List.of(key.groupId));
@@ -287,9 +288,10 @@ public final class BrokerTracker implements ObservingFeature {
      * Returns whether an application has got no response in an outage. A busy event loop may read the broker's last
      * response after another one has failed to connect, so an early response only counts while it is recent.
      */
-    private static boolean isSilentIn(Outage outage, Instant active) {
+    private boolean isSilentIn(Outage outage, Instant active) {
+        Lateness reads = lateness.get();
         return !active.isAfter(outage.since())
-                || (isWithin(LATE_READ, outage.since(), active) && !isWithin(LATE_READ, active, outage.last()));
+                || (!reads.isAfter(active, outage.since()) && reads.isAfter(outage.last(), active));
     }
 
     private boolean isPartOfBlackout(Outage outage) {

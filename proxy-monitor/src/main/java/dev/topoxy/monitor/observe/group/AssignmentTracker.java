@@ -24,13 +24,11 @@ import java.util.function.Supplier;
  * {@link RebalanceLog} which members come and go, and when the processing of each moved task or partition stopped.
  * "Work" means tasks for a Streams application, and partitions for plain consumers. Not thread-safe.
  */
-record AssignmentTracker(MemberTable table, RebalanceLog rebalances, Supplier<GroupKind> kind) {
+record AssignmentTracker(
+        MemberTable table, RebalanceLog rebalances, Supplier<GroupKind> kind, Supplier<Lateness> lateness) {
 
     /** Longer than the usual heartbeat interval of the classic protocol, and shorter than its session timeouts. */
     private static final Duration MISSED_HEARTBEAT = Duration.ofSeconds(5);
-
-    /** How much later a busy proxy may read the response on one connection than a later response on another. */
-    private static final Duration LATE_RESPONSE = Duration.ofSeconds(5);
 
     /** Records a new member. */
     void arrived(TrackedMember tracked, Protocol protocol, RebalanceTrigger trigger, Instant now) {
@@ -99,9 +97,8 @@ record AssignmentTracker(MemberTable table, RebalanceLog rebalances, Supplier<Gr
             // In the classic protocol, the old owner has yet to get its own assignment for this generation.
             rebalances.stopped(lost, owner.session().releasedAt().orElse(now), now);
             table.replace(owner, member.with(member.work().without(assignment.work()), member.tasksChanged()));
-        } else if (lastSeen.plus(assignment.heartbeatInterval().get())
-                .plus(LATE_RESPONSE)
-                .isBefore(now)) {
+        } else if (lateness.get()
+                .isAfter(now, lastSeen.plus(assignment.heartbeatInterval().get()))) {
             // Members release their work before others get it. The old owner did not, so the broker has removed it.
             timedOut(owner, now);
         } else {

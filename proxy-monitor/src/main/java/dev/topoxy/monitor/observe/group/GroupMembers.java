@@ -58,13 +58,16 @@ public final class GroupMembers {
     private final MemberTable table = new MemberTable();
     private final PendingJoins pending = new PendingJoins();
     private final RebalanceLog rebalances = new RebalanceLog();
-    private final AssignmentTracker assignments = new AssignmentTracker(table, rebalances, this::kind);
+    private final AssignmentTracker assignments = new AssignmentTracker(table, rebalances, this::kind, this::lateness);
     private final DescribeSchedule schedule = new DescribeSchedule();
 
     private volatile @Nullable Protocol protocol;
 
     /** Null until a join or a describe response has shown the kind of group. A classic heartbeat does not show it. */
     private volatile @Nullable GroupKind kind;
+
+    /** Shared by all groups. */
+    private transient volatile Lateness lateness = Lateness.WITHOUT_STALL;
 
     private Optional<Instant> nextProbe = Optional.empty();
     private int generation;
@@ -325,6 +328,17 @@ public final class GroupMembers {
     /** Restarts all session timeouts after this proxy was paused, because it could not see heartbeats meanwhile. */
     synchronized void resumed(Instant time) {
         table.matching(any -> true).forEach(tracked -> tracked.session().restartSession(time));
+    }
+
+    /** Sets how late the following events may have been read. */
+    void lateness(Lateness current) {
+        if (!current.equals(lateness)) {
+            lateness = current;
+        }
+    }
+
+    private Lateness lateness() {
+        return lateness;
     }
 
     private void sweepIfDue(Duration interval, Instant now) {

@@ -112,6 +112,7 @@ final class Memberships {
     }
 
     private Entry upToDate(Entry entry) {
+        entry.members.lateness(pauses.lateness());
         return entry.follow(clockOffset(), pauses.resumedAt());
     }
 

@@ -6,13 +6,15 @@ import java.time.InstantSource;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Notices that the proxy's own process was paused for more than 20 seconds, or that its wall clock has jumped. The
- * proxy has seen no heartbeats during a pause, so their absence must not be taken for a failure of the clients.
- * Thread-safe.
+ * Notices that the proxy's own process or one of its event loops has not run, or that its wall clock has jumped. What the
+ * proxy reads after such a stall may be old, which {@link Lateness} accounts for. A stall in which members would count
+ * as silent is also a pause: the absence of heartbeats must then not be taken for a failure of the clients. Thread-safe.
  */
 public final class ProcessPauseDetector {
 
-    /** A longer time between two ticks counts as a pause. */
+    public static final Duration TICK_INTERVAL = Duration.ofSeconds(5);
+
+    /** A member counts as silent after this time without a heartbeat, so a longer stall is a pause. */
     private static final Duration MAX_GAP = Duration.ofSeconds(20);
 
     private final InstantSource clock;
@@ -21,18 +23,21 @@ public final class ProcessPauseDetector {
     private volatile @Nullable Instant lastAwake;
 
     private volatile Instant resumedAt = Instant.EPOCH;
+    private volatile Lateness lateness = Lateness.WITHOUT_STALL;
 
     ProcessPauseDetector(InstantSource clock) {
         this.clock = clock;
     }
 
-    /** Notes that the process is running. Once you have called this method, keep calling it every few seconds. */
+    /** Notes that the process is running. Once you have called this method, call it at each {@link #TICK_INTERVAL}. */
     public synchronized void tick() {
         Instant now = clock.instant();
         Instant before = lastAwake;
         if (before != null && isGap(before, now)) {
             resumedAt = now;
         }
+        // After the clock is set back, the last stall would otherwise lie in the future.
+        lateness = before != null && now.isBefore(before) ? Lateness.WITHOUT_STALL : latenessAt(now);
         lastAwake = now;
     }
 
@@ -40,10 +45,26 @@ public final class ProcessPauseDetector {
      * Notes that an event loop did not run for the given time. A long stall counts as a pause, because the clients and
      * brokers on that event loop seemed silent.
      */
-    public void stalled(Duration length) {
-        if (length.compareTo(MAX_GAP) >= 0) {
-            resumedAt = clock.instant();
+    public synchronized void stalled(Duration length) {
+        Instant now = clock.instant();
+        if (length.compareTo(Lateness.USUAL) > 0) {
+            lateness = new Lateness(now.minus(length), now);
         }
+        if (length.compareTo(MAX_GAP) >= 0) {
+            resumedAt = now;
+        }
+    }
+
+    /** Returns how late observations may be. Includes a stall that no tick has followed yet. */
+    public Lateness lateness() {
+        return latenessAt(clock.instant());
+    }
+
+    private Lateness latenessAt(Instant now) {
+        Instant before = lastAwake;
+        return before != null && now.isAfter(before.plus(TICK_INTERVAL).plus(Lateness.USUAL))
+                ? new Lateness(before, now)
+                : lateness;
     }
 
     /**

@@ -52,8 +52,8 @@ public final class Fleet {
     /** Time after the expiry of a summary within which the broker reassigns the tasks of dead members. */
     private static final Duration REMOVAL_OF_LOST_MEMBERS = Duration.ofSeconds(90);
 
-    /** The end of the last pause of a proxy. */
-    private record Pause(Instant resumedAt) {}
+    /** The end of the last pause of a proxy, and the end of its last stall, which may have been too short for a pause. */
+    private record Pause(Instant resumedAt, Optional<Instant> readLateAt) {}
 
     /** Identifies this proxy until it restarts. */
     final Uuid self = Uuid.randomUuid();
@@ -202,12 +202,17 @@ public final class Fleet {
 
     /** Returns the period for which this proxy has the observations of all proxies that relay a group. */
     public ObservedPeriod observed(String groupId) {
-        Instant from = pauses.all(groupId).stream()
+        List<Pause> elsewhere = pauses.all(groupId);
+        Instant from = elsewhere.stream()
                 .map(Pause::resumedAt)
                 .reduce(resumedAt(groupId), BinaryOperator.maxBy(Comparator.naturalOrder()));
+        Instant readLateAt = elsewhere.stream()
+                .flatMap(pause -> pause.readLateAt().stream())
+                .reduce(readLateAt(), BinaryOperator.maxBy(Comparator.naturalOrder()));
         return new ObservedPeriod(
                 from,
                 observedUntil(groupId),
+                readLateAt,
                 groups.gaps()
                         .whyIncomplete(groupId, groups.now())
                         .or(() -> whyUnobserved(groupId))
@@ -219,10 +224,14 @@ public final class Fleet {
                 List.of(groups.pauses().resumedAt(), groups.gaps().lastEnd(groupId)));
     }
 
+    private Instant readLateAt() {
+        return groups.pauses().lateness().resumedAt();
+    }
+
     private Optional<Pause> pauseHere(String groupId) {
-        return Optional.of(resumedAt(groupId))
-                .filter(time -> time.isAfter(Instant.EPOCH) && groups.hasAcceptedMembers(groupId))
-                .map(Pause::new);
+        Pause last = new Pause(resumedAt(groupId), Optional.of(readLateAt()).filter(Instant.EPOCH::isBefore));
+        boolean hasHappened = last.resumedAt.isAfter(Instant.EPOCH) || last.readLateAt.isPresent();
+        return Optional.of(last).filter(any -> hasHappened && groups.hasAcceptedMembers(groupId));
     }
 
     private Instant observedUntil(String groupId) {
@@ -250,7 +259,8 @@ public final class Fleet {
     private Optional<String> whyLate(String groupId) {
         Duration expiry = interval.multipliedBy(INTERVALS_TO_EXPIRY);
         return summaries.of(groupId).stream()
-                .filter(summary -> isCurrent(summary) && !summary.delivery().delay().isZero())
+                .filter(summary ->
+                        isCurrent(summary) && !summary.delivery().delay().isZero())
                 .filter(summary -> sinceSent(summary).compareTo(expiry) > 0)
                 .findAny()
                 .map(any -> "The summaries of another proxy arrive late.");

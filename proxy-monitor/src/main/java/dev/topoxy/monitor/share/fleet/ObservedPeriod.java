@@ -12,9 +12,15 @@ import java.util.Optional;
  * @param from when one of these proxies last resumed after a pause
  * @param to the time up to which all running proxies have reported their observations; the current time if there are no
  *     other proxies
+ * @param readLateAt when one of these proxies last read responses that had waited for the end of a stall
  * @param whyIncomplete why this proxy may have missed observations, as sentences for the user
  */
-public record ObservedPeriod(Instant from, Instant to, Optional<String> whyIncomplete) {
+public record ObservedPeriod(Instant from, Instant to, Instant readLateAt, Optional<String> whyIncomplete) {
+
+    /** Creates a period in which no response was read late. */
+    public ObservedPeriod(Instant from, Instant to, Optional<String> whyIncomplete) {
+        this(from, to, Instant.EPOCH, whyIncomplete);
+    }
 
     /** Returns the period of a proxy that has missed nothing. */
     public static ObservedPeriod until(Instant now) {

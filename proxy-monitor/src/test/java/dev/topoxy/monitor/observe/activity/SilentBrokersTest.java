@@ -8,6 +8,7 @@ import dev.topoxy.filters.testkit.VirtualTime;
 import dev.topoxy.monitor.observe.activity.ConnectionMeter.Reading;
 import dev.topoxy.monitor.observe.broker.BrokerTracker;
 import dev.topoxy.monitor.observe.broker.Outage;
+import dev.topoxy.monitor.observe.group.Lateness;
 import dev.topoxy.monitor.observe.traffic.TrafficTracker;
 import java.time.Duration;
 import java.time.Instant;
@@ -20,7 +21,10 @@ class SilentBrokersTest {
 
     private final VirtualTime time = new VirtualTime(Instant.parse("2026-03-01T12:00:00Z"));
     private final BrokerTracker tracker = new BrokerTracker(
-            new TrafficTracker(HeapShare.unlimited(), time::nanoTime, time), HeapShare.unlimited(), time);
+            new TrafficTracker(HeapShare.unlimited(), time::nanoTime, time),
+            () -> Lateness.WITHOUT_STALL,
+            HeapShare.unlimited(),
+            time);
     private final SilentBrokers brokers = new SilentBrokers(tracker);
 
     @Test

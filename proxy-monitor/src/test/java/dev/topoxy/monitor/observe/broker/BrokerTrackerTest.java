@@ -9,6 +9,8 @@ import dev.topoxy.core.filter.Feature;
 import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.filters.testkit.RelayedConnection;
 import dev.topoxy.filters.testkit.VirtualTime;
+import dev.topoxy.monitor.observe.group.GroupRegistry;
+import dev.topoxy.monitor.observe.group.ProcessPauseDetector;
 import dev.topoxy.monitor.observe.traffic.TrafficTracker;
 import dev.topoxy.monitor.testkit.TrafficScene;
 import java.time.Duration;
@@ -23,12 +25,15 @@ import org.apache.kafka.common.message.MetadataResponseData;
 import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseBroker;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class BrokerTrackerTest {
 
     private final VirtualTime time = new VirtualTime(Instant.parse("2026-03-01T12:00:00Z"));
     private final TrafficTracker traffic = new TrafficTracker(HeapShare.unlimited(), time::nanoTime, time);
-    private final BrokerTracker tracker = new BrokerTracker(traffic, HeapShare.unlimited(), time);
+    private final ProcessPauseDetector pauses = new GroupRegistry(HeapShare.unlimited(), time::nanoTime, time).pauses();
+    private final BrokerTracker tracker = new BrokerTracker(traffic, pauses::lateness, HeapShare.unlimited(), time);
 
     /** Members whose connections lead to broker 1. */
     private final RelayedConnection shop = join("shop");
@@ -158,6 +163,23 @@ class BrokerTrackerTest {
         refuse(1);
 
         assertThat(obstacles("shop").outages()).hasSize(1);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"7, true", "15, true", "15, false"})
+    void a_later_response_only_belongs_before_the_outage_if_it_has_waited_for_a_stall(int seconds, boolean hasStalled) {
+        metadata(shop, List.of(1), 1);
+        refuse(1);
+        pass(seconds);
+        shop.pass(new FetchRequestData(), TrafficScene.fetched("orders", 5, Errors.NONE));
+        if (hasStalled) {
+            pauses.stalled(Duration.ofSeconds(seconds));
+        }
+
+        pass(15);
+        refuse(1);
+
+        assertThat(obstacles("shop").outages()).hasSize(hasStalled ? 1 : 0);
     }
 
     @Test

@@ -86,6 +86,23 @@ class SteadyApplicationsTest {
 
     @ParameterizedTest
     @ValueSource(ints = {180, 185})
+    void the_lag_is_an_estimate_after_a_short_pause_until_the_offsets_of_that_time_have_expired(int seconds) {
+        Runnable tick = world.proxy.groups.pauses()::tick;
+        world.run(seconds, tick);
+        assertThat(world.shop().offsets().isLagEstimated()).isFalse();
+
+        world.pause(11);
+        world.proxy.model.diagnose();
+        assertThat(world.shop().offsets().isLagEstimated()).isTrue();
+
+        tick.run();
+        world.run(25, tick);
+        assertThat(world.shop().offsets().isLagEstimated()).isFalse();
+        assertThat(verdict().status()).isEqualTo(Status.HEALTHY);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {180, 185})
     void a_run_that_comes_late_skips_nothing(int seconds) {
         world.run(seconds);
         world.diagnosisInterval = seconds + 30;

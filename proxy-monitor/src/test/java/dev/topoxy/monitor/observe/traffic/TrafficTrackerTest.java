@@ -18,6 +18,7 @@ import dev.topoxy.filters.testkit.RelayedConnection;
 import dev.topoxy.filters.testkit.VirtualTime;
 import dev.topoxy.monitor.observe.activity.ActivityTracker;
 import dev.topoxy.monitor.observe.broker.BrokerTracker;
+import dev.topoxy.monitor.observe.group.Lateness;
 import dev.topoxy.monitor.observe.traffic.TopicUse.Kind;
 import dev.topoxy.monitor.testkit.TrafficScene;
 import dev.topoxy.monitor.testkit.TrafficScene.Instance;
@@ -156,7 +157,8 @@ class TrafficTrackerTest {
         describe(shop.admin, "totals", partitions);
         scene.start("shop").join().write("elsewhere", MESSAGE_TOO_LARGE);
         RelayedConnection stranger = scene.connect("rdkafka", "bob", HOST);
-        var brokers = new BrokerTracker(scene.traffic, HeapShare.unlimited(), new VirtualTime(scene.instant()));
+        var brokers = new BrokerTracker(
+                scene.traffic, () -> Lateness.WITHOUT_STALL, HeapShare.unlimited(), new VirtualTime(scene.instant()));
         var activity =
                 new ActivityTracker(scene.traffic.attribution(), brokers, HeapShare.unlimited(), System::nanoTime);
         scene.alsoObserveWith(activity);

@@ -242,6 +242,32 @@ class FleetTest {
     }
 
     @Test
+    void a_member_has_left_although_a_stall_holds_back_its_response_beyond_the_reassignment() {
+        one.heartbeat("a", 0, 0);
+        one.heartbeat("b", 0);
+        pass(15);
+        one.groups.pauses().stalled(Duration.ofSeconds(12));
+
+        one.heartbeat("b", 1, 0);
+        Heartbeats.leave(one.groups, GROUP, "a");
+
+        assertThat(one.fleet.membership(GROUP).rebalances())
+                .extracting(Rebalance::cause)
+                .contains(Rebalance.Cause.LEFT)
+                .doesNotContain(Rebalance.Cause.TIMED_OUT);
+    }
+
+    @Test
+    void a_short_stall_is_shared_and_is_no_gap_in_the_observations() throws IOException {
+        other.heartbeat("b", 0, 1);
+        other.groups.pauses().tick();
+        pass(12);
+        exchange();
+
+        assertThat(one.fleet.observed(GROUP)).isEqualTo(new ObservedPeriod(Instant.EPOCH, now, now, Optional.empty()));
+    }
+
+    @Test
     void the_pause_of_a_proxy_is_shared_and_lets_no_member_time_out() throws IOException {
         other.heartbeat("b", 0, 1);
         other.groups.pauses().tick();
