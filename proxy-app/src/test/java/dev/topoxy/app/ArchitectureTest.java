@@ -109,6 +109,14 @@ class ArchitectureTest {
             .resideInAPackage(MONITOR);
 
     @ArchTest
+    static final ArchRule only_the_directory_decides_which_topics_an_application_uses = noClasses()
+            .that()
+            .resideOutsideOfPackage("..monitor.model.topic")
+            .should()
+            .dependOnClassesThat()
+            .haveSimpleName("TopicCollector");
+
+    @ArchTest
     static final ArchRule packages_of_the_core_have_no_cyclic_dependencies =
             slices().matching("dev.topoxy.core.(*)..").should().beFreeOfCycles();
 

@@ -8,16 +8,13 @@ import dev.topoxy.app.http.AdminResponse;
 import dev.topoxy.app.http.HttpException;
 import dev.topoxy.app.http.Route;
 import dev.topoxy.core.limit.HeapSize;
-import dev.topoxy.filters.topology.InternalTopics;
 import dev.topoxy.monitor.model.topic.ApplicationTopics;
-import dev.topoxy.monitor.view.TopicDirectory;
-import java.util.ArrayList;
+import dev.topoxy.monitor.model.topic.TopicDirectory;
+import dev.topoxy.monitor.model.topic.TopicDirectory.Links;
 import java.util.List;
 import java.util.Objects;
 import java.util.OptionalInt;
-import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -49,14 +46,13 @@ record LineageApi(ClusterLookup clusters, Drawings drawings, long maxBytes) {
             @Nullable List<String> writes,
             @Nullable Boolean writesPartial) {
 
-        static Topics of(ApplicationTopics topics, Set<String> inputs) {
-            List<String> writes = topics.writes(inputs);
-            if (topics.isDescribed()) {
-                return new Topics(topics.application(), topics.reads(), writes, null);
+        static Topics of(Links links) {
+            if (links.isDescribed()) {
+                return new Topics(links.application(), links.reads(), links.writes(), null);
             }
-            return writes.isEmpty()
-                    ? new Topics(topics.application(), topics.reads(), null, null)
-                    : new Topics(topics.application(), topics.reads(), writes, true);
+            return links.writes().isEmpty()
+                    ? new Topics(links.application(), links.reads(), null, null)
+                    : new Topics(links.application(), links.reads(), links.writes(), true);
         }
     }
 
@@ -82,29 +78,15 @@ record LineageApi(ClusterLookup clusters, Drawings drawings, long maxBytes) {
     }
 
     private Lineage lineage(AdminRequest request) {
-        List<Topics> applications = new ArrayList<>();
         AtomicLong bytes = new AtomicLong();
         TopicDirectory directory = new TopicDirectory(clusters.applications(request));
-        directory
-                .all()
-                .filter(each -> each.isDescribed()
-                        || !each.reads().isEmpty()
-                        || !each.writes().isEmpty())
-                .forEach(each -> {
-                    Topics topics = Topics.of(each, Set.of());
-                    if (bytes.addAndGet(HeapSize.of(topics)) > maxBytes) {
-                        throw new HttpException(503, "The lineage needs more memory than it may use. Raise -Xmx.");
-                    }
-                    applications.add(topics);
-                });
-        Set<String> borrowed = applications.stream()
-                .flatMap(each -> each.reads.stream())
-                .filter(InternalTopics::mayBelongToApplication)
-                .collect(Collectors.toSet());
-        applications.replaceAll(each -> borrowed.stream().anyMatch(topic -> topic.startsWith(each.group))
-                ? Topics.of(directory.of(each.group), borrowed)
-                : each);
-        return new Lineage(applications, directory.skipped());
+        List<Links> links = directory.links(each -> {
+            if (bytes.addAndGet(HeapSize.of(each)) > maxBytes) {
+                throw new HttpException(503, "The lineage needs more memory than it may use. Raise -Xmx.");
+            }
+            return true;
+        });
+        return new Lineage(links.stream().map(Topics::of).toList(), directory.skipped());
     }
 
     /** Returns a diagram of all applications and the topics between them. */

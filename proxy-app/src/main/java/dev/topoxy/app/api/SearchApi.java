@@ -5,8 +5,7 @@ import dev.topoxy.app.http.AdminResponse;
 import dev.topoxy.app.http.HttpException;
 import dev.topoxy.app.http.Route;
 import dev.topoxy.filters.coordinator.version.GroupCatalog;
-import dev.topoxy.monitor.model.topic.ApplicationTopics;
-import dev.topoxy.monitor.view.TopicDirectory;
+import dev.topoxy.monitor.model.topic.TopicDirectory;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -38,10 +37,7 @@ record SearchApi(ClusterLookup clusters) {
         cluster.allIds().forEach(id -> applications.add(id, id));
         TopicDirectory directory = new TopicDirectory(clusters.applications(request));
         directory.all().forEach(each -> {
-            each.uses().stream()
-                    .map(ApplicationTopics.Use::topic)
-                    .distinct()
-                    .forEach(topic -> topics.add(topic, each.application()));
+            each.names().forEach(topic -> topics.add(topic, each.application()));
             each.stores().forEach(store -> stores.add(store, each.application()));
         });
         return new SearchResults(

@@ -10,7 +10,9 @@ import dev.topoxy.filters.description.store.ObservedHistory;
 import dev.topoxy.filters.description.store.TopologyHistory;
 import dev.topoxy.filters.testkit.TestClient;
 import dev.topoxy.filters.topology.PartialTopology;
+import dev.topoxy.filters.topology.file.TopologyFile;
 import dev.topoxy.monitor.StubbedModel;
+import dev.topoxy.monitor.judge.risk.Risk;
 import dev.topoxy.monitor.observe.query.CleanupPolicy;
 import dev.topoxy.monitor.observe.query.RequestedTopics;
 import dev.topoxy.monitor.observe.telemetry.LiveMetrics;
@@ -23,14 +25,18 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.errors.ClusterAuthorizationException;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatResponseData;
 import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription;
 import org.apache.kafka.streams.StreamsBuilder;
+import org.apache.kafka.streams.Topology;
 import org.apache.kafka.streams.kstream.Materialized;
 import org.junit.jupiter.api.Test;
 
@@ -176,5 +182,111 @@ class TopicUsersApiTest extends AbstractApiTest {
         for (String inDoubt : List.of(COUNTS_CHANGELOG, "shop-eu-totals-changelog")) {
             assertThat(deletionOf(inDoubt).get("outcome").asText()).as(inDoubt).isEqualTo("unknown");
         }
+    }
+
+    @Test
+    void the_history_shows_who_has_written_a_former_output_although_no_traffic_does() throws Exception {
+        brokers.ends.put(new TopicPartition("old-out", 0), 7L);
+        push("shop", new Uuid(1, 1), Described.small("orders", "p", "counts", "old-out"));
+        push("shop", new Uuid(1, 2), Described.small("orders", "p", "counts", "new-out"));
+        push("shop", new Uuid(1, 3), Described.small("orders", "q", "counts", "new-out"));
+        runWithChangelogs(COUNTS_CHANGELOG);
+
+        JsonNode former = json(CLUSTER + "/topics/old-out?ifDeleted=true");
+
+        assertThat(roles("old-out")).containsExactly("former_output");
+        assertThat(former.get("hasUnknownWriter").asBoolean()).isFalse();
+        assertThat(former.get("writers")).isEmpty();
+        assertThat(former.at("/change/result").asText()).isEqualTo("unknown");
+        assertThat(former.at("/change/impacts/0/reason").asText()).contains("earlier version", "rollback");
+        assertThat(roles("new-out")).containsExactly("output");
+        assertThat(search("-out")).containsExactly("new-out");
+        assertThat(texts(json(CLUSTER + "/lineage").at("/applications/0/writes")))
+                .containsExactly("new-out");
+    }
+
+    @Test
+    void a_rollback_makes_a_former_output_an_output_again() throws Exception {
+        push("shop", new Uuid(1, 1), Described.small("orders", "p", "counts", "old-out"));
+        push("shop", new Uuid(1, 2), Described.small("orders", "p", "counts", "new-out"));
+        assertThat(roles("old-out")).containsExactly("former_output");
+
+        push("shop", new Uuid(1, 1), Described.small("orders", "p", "counts", "old-out"));
+
+        assertThat(roles("old-out")).containsExactly("output");
+        assertThat(roles("new-out")).containsExactly("former_output");
+    }
+
+    @Test
+    void the_history_of_a_classic_application_shows_its_former_topics() throws Exception {
+        var reading = List.of(PartialTopology.Subtopology.reading("0", List.of("orders"), List.of()));
+        ObservedHistory history = ObservedHistory.NONE;
+        Instant time = Instant.now().minusSeconds(60);
+        for (String name : List.of("first", "second", "third")) {
+            var topology = new PartialTopology(
+                    reading, List.of("shop-" + name + "-changelog"), true, List.of(name + "-out"), List.of(), true);
+            time = time.plusSeconds(1);
+            history = history.withNext(DescriptionVersion.observed(topology, Optional.empty(), "member", time));
+        }
+        store.replaceObserved("shop", ObservedHistory.NONE, history);
+
+        assertThat(roles("first-out")).containsExactly("former_output");
+        assertThat(roles("shop-first-changelog")).containsExactly("leftover");
+        assertThat(roles("third-out")).containsExactly("output");
+        assertThat(roles("shop-third-changelog")).containsExactly("changelog");
+    }
+
+    @Test
+    void the_risks_know_a_left_over_changelog_from_the_same_history() throws Exception {
+        brokers.configs.put(PRICES_CHANGELOG, Map.of("cleanup.policy", "compact"));
+        brokers.configs.put(COUNTS_CHANGELOG, Map.of("cleanup.policy", "compact"));
+        brokers.bytes.put(new TopicPartition(PRICES_CHANGELOG, 0), 1L);
+        push("shop", new Uuid(1, 1), withTable());
+        push("shop", new Uuid(1, 2), Described.small("orders", "p", "counts", "out"));
+        assertThat(roles(PRICES_CHANGELOG)).containsExactly("leftover");
+
+        runWithChangelogs(COUNTS_CHANGELOG);
+
+        assertThat(model.applications().verdictOn("shop").risks().risks())
+                .filteredOn(risk -> risk.kind() == Risk.Kind.UNUSED_TOPICS)
+                .flatExtracting(Risk::topics)
+                .containsExactly(PRICES_CHANGELOG);
+    }
+
+    @Test
+    void a_topic_that_a_published_pattern_matches_is_not_said_to_be_in_the_topology() throws Exception {
+        String text = new Topology()
+                .addSource("any", Pattern.compile("orders-.*"))
+                .addSource("one", "catalog")
+                .addSink("sink", "out", "any", "one")
+                .describe()
+                .toString();
+        publish(
+                TopologyFile.parse(text).description("shop", any -> false),
+                classic(List.of("catalog", "orders-eu"), List.of()));
+
+        JsonNode use = json(CLUSTER + "/topics/orders-eu").at("/uses/0");
+
+        assertThat(use.get("role").asText()).isEqualTo("pattern_input");
+        assertThat(use.get("source").asText()).isEqualTo("observed");
+        assertThat(deletionOf("orders-eu").get("outcome").asText()).isEqualTo("unknown");
+        assertThat(deletionOf("catalog").get("outcome").asText()).isEqualTo("stops");
+        assertThat(texts(json(CLUSTER + "/lineage").at("/applications/0/reads")))
+                .containsExactly("catalog", "orders-eu");
+    }
+
+    @Test
+    void a_deleted_output_only_stops_its_writer_if_the_brokers_create_no_topics() throws Exception {
+        push("shop", new Uuid(1, 1), Described.small("orders", "p", "counts", "out"));
+        assertThat(deletionOf("out").get("outcome").asText()).isEqualTo("stops");
+
+        brokers.createsTopics = true;
+        assertThat(deletionOf("out").get("outcome").asText()).isEqualTo("unknown");
+        assertThat(deletionOf("out").get("reason").asText()).contains("runs on", "default partitions");
+        assertThat(deletionOf("orders").get("outcome").asText()).isEqualTo("stops");
+
+        brokers.errors.put("createsTopics", new ClusterAuthorizationException("denied"));
+        assertThat(deletionOf("out").get("outcome").asText()).isEqualTo("unknown");
+        assertThat(deletionOf("out").get("reason").asText()).contains("DESCRIBE_CONFIGS");
     }
 }

@@ -3,15 +3,11 @@ package dev.topoxy.monitor.round;
 import dev.topoxy.filters.coordinator.version.CurrentVersion;
 import dev.topoxy.filters.coordinator.version.DescriptionUnavailableException;
 import dev.topoxy.filters.coordinator.version.GroupCatalog;
-import dev.topoxy.filters.coordinator.version.TopologySummary;
 import dev.topoxy.filters.description.lineage.LineageExporter;
 import dev.topoxy.filters.support.TaskQueue;
-import dev.topoxy.filters.topology.TopicFlow;
-import dev.topoxy.monitor.model.application.Application;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
@@ -19,8 +15,8 @@ import java.util.function.Consumer;
 /**
  * Calls the store of topology descriptions in the background, because a call may take seconds and would delay the
  * diagnosis. There are three tasks. The first stores the topology versions that were observed in the traffic. The second
- * reads the topic names of each new version, so that the diagnosis can tell which downstream applications a problem
- * affects. The third updates the lineage in the data catalog.
+ * reads the topic names of each new version and its history, because the diagnosis only uses those that are in
+ * memory. The third updates the lineage in the data catalog.
  */
 final class BackgroundDescriptionTasks {
 
@@ -57,9 +53,10 @@ final class BackgroundDescriptionTasks {
             return;
         }
         sources.lineage().get().ifPresent(exporter -> queue.execute(() -> updateLineage.accept(exporter)));
-        wanted.forEach(name -> queue.execute(() -> read(catalog, name)));
-        // Otherwise the topic names only serve to find downstream applications. With a single application, as in most
-        // sidecars, nothing needs to be read.
+        wanted.stream()
+                .filter(name -> catalog.current(name).isPresent())
+                .forEach(name -> queue.execute(() -> read(catalog, name)));
+        // A single application, as in most sidecars, has no downstream applications, and its traffic shows its topics.
         if (applications.size() > 1) {
             applications.forEach(name -> catalog.current(name).ifPresent(version -> {
                 if (!version.equals(read.put(name, version))) {
@@ -69,15 +66,9 @@ final class BackgroundDescriptionTasks {
         }
     }
 
-    /** Returns the topics of each subtopology, if they are in memory. If not, the next start reads them. Does not block. */
-    Optional<TopicFlow> flowOf(GroupCatalog catalog, Application application) {
-        Optional<TopicFlow> flow = catalog.cachedTopology(application.name())
-                .map(TopologySummary::flow)
-                .or(() -> application.partialTopology().map(known -> TopicFlow.of(application.name(), known)));
-        if (flow.isEmpty() && catalog.current(application.name()).isPresent()) {
-            missed.add(application.name());
-        }
-        return flow;
+    /** Lets the next start read the description of an application. Does not block. */
+    void readSoon(String application) {
+        missed.add(application);
     }
 
     private static void read(GroupCatalog catalog, String name) {
@@ -85,6 +76,7 @@ final class BackgroundDescriptionTasks {
             if (catalog.topology(name).isEmpty()) {
                 var unused = catalog.partialTopology(name);
             }
+            var unusedEarlier = catalog.earlierTopics(name);
         } catch (DescriptionUnavailableException e) {
             // Some topics of this application stay unknown, so it may be missing from the list of applications that a
             // problem affects.

@@ -7,6 +7,7 @@ import dev.topoxy.filters.description.lineage.LineageExporter;
 import dev.topoxy.filters.group.GroupKind;
 import dev.topoxy.filters.group.Rebalance.Reason;
 import dev.topoxy.filters.support.TaskRunner;
+import dev.topoxy.filters.topology.TopicFlow;
 import dev.topoxy.monitor.judge.diagnosis.Diagnosis;
 import dev.topoxy.monitor.judge.diagnosis.FindingText;
 import dev.topoxy.monitor.judge.diagnosis.Lineage;
@@ -20,6 +21,7 @@ import dev.topoxy.monitor.model.application.Application;
 import dev.topoxy.monitor.model.expectation.DiagnosisTimeouts;
 import dev.topoxy.monitor.model.progress.ClusterOffsets;
 import dev.topoxy.monitor.model.topic.ApplicationTopics;
+import dev.topoxy.monitor.model.topic.TopicDirectory;
 import dev.topoxy.monitor.report.timeline.TimelineRecorder;
 import dev.topoxy.monitor.share.checkpoint.Checkpoints;
 import dev.topoxy.monitor.share.fleet.Fleet;
@@ -157,14 +159,17 @@ public final class Diagnostician {
         Verdicts.Overview overview = snapshots.overview(checkpoints);
         offsets.recall(checkpoints, snapshots::observedNames);
         Set<String> names = names();
-        Lineage lineage = new Lineage(sources.catalog(), sources.metrics(), names);
+        TopicDirectory directory =
+                TopicDirectory.inMemory(new DiagnosedTopics(sources.catalog(), names, verdicts, risks));
+        Lineage lineage = new Lineage(directory::links);
 
         for (String name : names) {
             if (checkpoints.isAwaited(name)) {
                 markUndiagnosed(name, AWAITED);
             } else if (skipped.contains(name)) {
                 snapshots.skip(name);
-            } else if (health.attempt(name, () -> diagnose(name, lineage)).isEmpty()) {
+            } else if (health.attempt(name, () -> diagnose(name, directory, lineage))
+                    .isEmpty()) {
                 markUndiagnosed(name, FAILED);
             }
         }
@@ -218,22 +223,20 @@ public final class Diagnostician {
     }
 
     /** Updates the problems and the timeline of an application, and publishes the result of its diagnosis. */
-    private Verdict diagnose(String name, Lineage lineage) {
+    private Verdict diagnose(String name, TopicDirectory directory, Lineage lineage) {
         Optional<GroupLifecycle> before = Optional.ofNullable(verdicts.lives().get(name));
         ApplicationSnapshots.Snapshot snapshot =
                 snapshots.advance(name, before.filter(GroupLifecycle::isDeleted).isPresent());
         Application application = snapshot.application();
-        ApplicationTopics topics =
-                risks.map(checks -> checks.topicsOf(application)).orElseGet(() -> ApplicationTopics.of(application));
+        ApplicationTopics topics = directory.of(application);
         Optional<String> whyMembersUnknown = snapshots.whyMembersUnknown(name);
         List<Problem> found = new ArrayList<>(Diagnosis.of(application, whyMembersUnknown.isEmpty()));
         found.addAll(Diagnosis.ofShorterChangelogs(
                 application,
-                gap -> risks.map(checks -> checks.provesLoss(application, gap)).orElse(gap.isHarmful())));
-        found.replaceAll(problem -> StalledTaskDiagnosis.withCause(
-                problem,
-                application,
-                () -> descriptions.flowOf(snapshots.sources().catalog(), application)));
+                gap -> risks.map(checks -> checks.provesLoss(application, topics, gap))
+                        .orElse(gap.isHarmful())));
+        found.replaceAll(
+                problem -> StalledTaskDiagnosis.withCause(problem, application, () -> flowOf(application, directory)));
         if (offsets.isOnlyListed(name)) {
             found.replaceAll(problem ->
                     problem.adding(FindingText.of("Topoxy has not seen this group use a proxy since it started.")));
@@ -282,6 +285,14 @@ public final class Diagnostician {
             snapshots.forget(name);
         }
         return verdict;
+    }
+
+    private Optional<TopicFlow> flowOf(Application application, TopicDirectory directory) {
+        Optional<TopicFlow> flow = directory.flowOf(application);
+        if (flow.isEmpty()) {
+            descriptions.readSoon(application.name());
+        }
+        return flow;
     }
 
     /**

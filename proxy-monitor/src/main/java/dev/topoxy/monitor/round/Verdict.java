@@ -10,6 +10,7 @@ import dev.topoxy.monitor.model.application.Application;
 import dev.topoxy.monitor.model.expectation.DeclaredLimits;
 import dev.topoxy.monitor.model.offset.GroupOffsets;
 import dev.topoxy.monitor.model.topic.ApplicationTopics;
+import dev.topoxy.monitor.model.topic.TopicDirectory;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -66,7 +67,7 @@ public record Verdict(
         }
 
         private static Snapshot plain(Application application) {
-            return of(application, ApplicationTopics.of(application), () -> application);
+            return of(application, TopicDirectory.withoutStore(application, Optional.empty()), () -> application);
         }
 
         private Snapshot unpacked() {

@@ -4,6 +4,7 @@ import dev.topoxy.filters.coordinator.version.DescriptionSizes;
 import dev.topoxy.filters.coordinator.version.GroupCatalog;
 import dev.topoxy.monitor.judge.diagnosis.Problem.Kind;
 import dev.topoxy.monitor.model.application.Application;
+import dev.topoxy.monitor.model.topic.TopicDirectory;
 import dev.topoxy.monitor.observe.query.BrokerQueries;
 import dev.topoxy.monitor.observe.query.RequestedTopics;
 import dev.topoxy.monitor.observe.telemetry.ApplicationMetrics;
@@ -33,7 +34,7 @@ import java.util.stream.Stream;
  * <p>A view can be restricted to the applications that its user may see. It then behaves as if the other applications
  * did not exist, and the restriction cannot be lifted. Thread-safe; methods do not block unless they say so.
  */
-public final class Applications {
+public final class Applications implements TopicDirectory.Sources {
 
     /**
      * The message that explains why the state of applications is unknown while they are not
@@ -106,6 +107,7 @@ public final class Applications {
     }
 
     /** Throws if the request of this view has been cancelled. Call it before each step that may block. */
+    @Override
     public void stopIfCancelled() {
         stopIfCancelled.run();
     }
@@ -116,6 +118,7 @@ public final class Applications {
     }
 
     /** Returns the stored descriptions and the deployments of these applications. */
+    @Override
     public GroupCatalog groups() {
         return groups;
     }
@@ -125,8 +128,20 @@ public final class Applications {
         return brokers;
     }
 
-    /** Returns the internal topics of a streams group, if the brokers have named them since the given time. */
-    Optional<RequestedTopics> requestedTopics(String name, Instant since) {
+    @Override
+    public Optional<Application> lastSnapshot(String name) {
+        return lastVerdict(name).map(Verdict::application);
+    }
+
+    @Override
+    public boolean hasSeen(String name, String topic) {
+        return lastVerdict(name)
+                .filter(verdict -> verdict.snapshot().topics().contains(topic))
+                .isPresent();
+    }
+
+    @Override
+    public Optional<RequestedTopics> requestedTopics(String name, Instant since) {
         return diagnosis
                 .filter(any -> groups.shows(name))
                 .flatMap(Diagnostician::riskChecks)
@@ -168,6 +183,7 @@ public final class Applications {
     }
 
     /** Returns the sorted ids of all known groups, including plain consumers. */
+    @Override
     public List<String> names() {
         return Stream.concat(groups.allIds().stream(), diagnosed().stream().map(Verdict::name))
                 .distinct()

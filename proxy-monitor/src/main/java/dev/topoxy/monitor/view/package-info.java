@@ -1,6 +1,6 @@
 /**
  * What readers get from the monitor. {@link Applications} has the last verdicts, restricted to the applications that one
- * caller may see, and {@link TopicDirectory} has the topics that those applications use.
+ * caller may see.
  */
 @NullMarked
 package dev.topoxy.monitor.view;

@@ -48,6 +48,7 @@ public class StubbedTopics implements FakeQueries, TopicQueries {
     public final List<Batch> asked = new ArrayList<>();
     public final Set<Instant> searchedTimes = new HashSet<>();
     public Optional<String> whyUnavailable = Optional.empty();
+    public boolean createsTopics;
     public int brokers = 3;
     public int replicas = 3;
     public int partitions = 1;
@@ -126,6 +127,11 @@ public class StubbedTopics implements FakeQueries, TopicQueries {
     @Override
     public Answers<String, ClusterFeatures> features() {
         return Answers.notAsked();
+    }
+
+    @Override
+    public Answers<String, Boolean> createsTopics() {
+        return answer("createsTopics", Set.of(CLUSTER), any -> createsTopics);
     }
 
     @Override

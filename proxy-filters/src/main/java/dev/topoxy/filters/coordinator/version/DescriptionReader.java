@@ -11,6 +11,7 @@ import dev.topoxy.filters.support.Failures;
 import dev.topoxy.filters.topology.TopologyMatch;
 import dev.topoxy.plugin.TopologyDescriptionTooLargeException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.TimeoutException;
 import org.apache.kafka.common.errors.RetriableException;
@@ -47,9 +48,46 @@ public final class DescriptionReader {
         DescriptionVersion version = current.in(document);
         synchronized (READING) {
             TopologySummary summary = TopologySummary.of(
-                    document.groupId(), version, document.allVersions().size(), runningDescription(version, 1));
+                    document.groupId(), version, document.allVersions().size(), description(version, 1));
             cache.put(cluster, document.summary(), current, summary);
             return summary;
+        }
+    }
+
+    /** Returns the topics of a group's earlier versions, if they are cached. */
+    Optional<EarlierTopics> cachedEarlier(GroupSummary stored, Optional<CurrentVersion> current) {
+        return cache.findEarlier(cluster, stored, current);
+    }
+
+    /** Reads and caches the topics of a group's earlier versions. Leaves out a description that can never be read. */
+    EarlierTopics summarizeEarlier(GroupDocument document, Optional<CurrentVersion> current) {
+        Optional<DescriptionVersion> running = current.map(each -> each.in(document));
+        var builder = new EarlierTopics.Builder(document.groupId());
+        for (DescriptionVersion version : document.allVersions()) {
+            if (!running.equals(Optional.of(version))) {
+                add(version, builder);
+            }
+        }
+        EarlierTopics topics = builder.build(running.flatMap(document::previous)
+                .map(DescriptionVersion::storedAt)
+                .orElse(Instant.MIN));
+        cache.putEarlier(cluster, document.summary(), current, topics);
+        return topics;
+    }
+
+    private void add(DescriptionVersion version, EarlierTopics.Builder builder) {
+        version.partialTopology().ifPresent(builder::add);
+        if (version.origin() == DescriptionVersion.Origin.OBSERVED) {
+            return;
+        }
+        synchronized (READING) {
+            try {
+                builder.add(description(version, 1));
+            } catch (DescriptionUnavailableException e) {
+                if (e.isTemporary()) {
+                    throw e;
+                }
+            }
         }
     }
 

@@ -334,6 +334,27 @@ public final class GroupCatalog {
         return described(document.summary()).map(current -> reader.summarize(document, current));
     }
 
+    /**
+     * Returns the topics of the group's earlier versions. May block while their descriptions are read.
+     *
+     * @throws DescriptionUnavailableException if the history cannot be read now
+     */
+    public EarlierTopics earlierTopics(String id) {
+        return cachedEarlierTopics(id)
+                .or(() -> document(id)
+                        .map(document -> reader.summarizeEarlier(document, versions.current(document.summary()))))
+                .orElse(EarlierTopics.NONE);
+    }
+
+    /** Like {@link #earlierTopics}, but returns empty if the history would have to be read. Does not block. */
+    public Optional<EarlierTopics> cachedEarlierTopics(String id) {
+        Optional<GroupSummary> stored = summary(id).filter(any -> keepsEarlierVersions());
+        Optional<CurrentVersion> current = stored.flatMap(versions::current);
+        return stored.filter(known -> known.allVersions() > (current.isPresent() ? 1 : 0))
+                .map(known -> reader.cachedEarlier(known, current))
+                .orElse(Optional.of(EarlierTopics.NONE));
+    }
+
     private Optional<CurrentVersion> described(GroupSummary summary) {
         return versions.current(summary).filter(current -> current.origin() != Origin.OBSERVED);
     }

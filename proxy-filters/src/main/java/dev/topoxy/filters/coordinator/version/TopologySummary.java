@@ -4,10 +4,13 @@ import dev.topoxy.filters.description.store.DescriptionVersion;
 import dev.topoxy.filters.topology.DescriptionCodec;
 import dev.topoxy.filters.topology.InternalTopics;
 import dev.topoxy.filters.topology.TopicFlow;
+import dev.topoxy.filters.topology.TopologyMatch;
 import dev.topoxy.filters.topology.TopologyNames;
 import java.time.Instant;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription;
 
 /**
@@ -19,6 +22,7 @@ import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescri
  * @param storedAt time when the description was stored
  * @param versions number of stored descriptions of the group
  * @param reads topics that the application reads, without internal ones
+ * @param matched those of {@code reads} that no source names, but that were seen to match a published pattern
  * @param writes topics that the application writes, without internal ones
  * @param internal internal topics, which the application both writes and reads
  * @param stores names of state stores, including global ones
@@ -32,6 +36,7 @@ public record TopologySummary(
         int subtopologies,
         int nodes,
         List<String> reads,
+        Set<String> matched,
         List<String> writes,
         List<String> internal,
         List<String> stores,
@@ -40,6 +45,7 @@ public record TopologySummary(
 
     public TopologySummary {
         reads = List.copyOf(reads);
+        matched = Set.copyOf(matched);
         writes = List.copyOf(writes);
         internal = List.copyOf(internal);
         stores = List.copyOf(stores);
@@ -52,7 +58,12 @@ public record TopologySummary(
      * @param versions number of versions in the history
      */
     static TopologySummary of(
-            String group, DescriptionVersion current, int versions, StreamsGroupTopologyDescription description) {
+            String group, DescriptionVersion current, int versions, StreamsGroupTopologyDescription stored) {
+        StreamsGroupTopologyDescription description = current.partialTopology()
+                .map(running -> TopologyMatch.withMatchedTopics(stored, running))
+                .orElse(stored);
+        Set<String> matched = new HashSet<>(TopologyNames.allSourceTopics(description));
+        matched.removeAll(TopologyNames.allSourceTopics(stored));
         InternalTopics internal = InternalTopics.of(description);
         return new TopologySummary(
                 current.digest(),
@@ -62,10 +73,11 @@ public record TopologySummary(
                 description.subtopologies().size(),
                 (int) TopologyNames.allNodes(description).count(),
                 internal.excludeFrom(TopologyNames.allSourceTopics(description)),
+                matched,
                 internal.excludeFrom(TopologyNames.sinkTopics(description.subtopologies())),
                 internal.all().stream().sorted().toList(),
                 List.copyOf(TopologyNames.allStores(description)),
                 TopologyNames.tableInputs(description.subtopologies()),
-                TopicFlow.of(group, description));
+                TopicFlow.of(group, stored));
     }
 }

@@ -10,9 +10,9 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * Caches the size, topics and state stores of each group's topology description ({@link TopologySummary}), so that
- * lists and searches need not read the stored descriptions again. One cache serves all clusters. The cache also
- * throttles the admin API's reads of large descriptions. Thread-safe.
+ * Caches the size, topics and state stores of each group's topology description ({@link TopologySummary}), and the
+ * {@link EarlierTopics} of its history, so that lists and searches need not read the stored descriptions again. One cache
+ * serves all clusters. The cache also throttles the admin API's reads of large descriptions. Thread-safe.
  */
 public final class TopologySummaryCache {
 
@@ -27,18 +27,19 @@ public final class TopologySummaryCache {
      * Identifies the stored state that a summary was made from. The digest alone is not enough, because a rollback
      * repeats an earlier digest.
      */
-    private record Revision(String pushedDigest, Optional<Instant> observedAt, CurrentVersion current) {
+    private record Revision(String pushedDigest, Optional<Instant> observedAt, Optional<CurrentVersion> current) {
 
-        static Revision of(GroupSummary stored, CurrentVersion current) {
+        static Revision of(GroupSummary stored, Optional<CurrentVersion> current) {
             return new Revision(stored.digest(), stored.observed().map(GroupSummary.Observed::changedAt), current);
         }
     }
 
-    private record Cached(Revision revision, TopologySummary summary) {}
+    private record Cached<T>(Revision revision, T value) {}
 
     private final HeapShare share;
     private final Throttle throttle;
-    private final BoundedMap<Key, Cached> summaries;
+    private final BoundedMap<Key, Cached<TopologySummary>> summaries;
+    private final BoundedMap<Key, Cached<EarlierTopics>> earlierTopics;
 
     /**
      * Creates an empty cache. It may fill a quarter of {@code share}, the part of the heap that the admin API may use.
@@ -47,6 +48,7 @@ public final class TopologySummaryCache {
         this.share = share;
         this.throttle = throttle;
         this.summaries = new BoundedMap<>(share.part(CoordinatorHeapParts.TOPOLOGY_SUMMARIES));
+        this.earlierTopics = new BoundedMap<>(share.part(CoordinatorHeapParts.TOPOLOGY_SUMMARIES));
     }
 
     /** Returns the most heap, in bytes, that a request may use to work on one description. */
@@ -65,12 +67,26 @@ public final class TopologySummaryCache {
 
     /** Returns the summary of a group's current version, if it is cached. */
     Optional<TopologySummary> find(String cluster, GroupSummary stored, CurrentVersion current) {
-        return Optional.ofNullable(summaries.use(new Key(cluster, stored.groupId())))
+        return find(summaries, cluster, stored, Optional.of(current));
+    }
+
+    Optional<EarlierTopics> findEarlier(String cluster, GroupSummary stored, Optional<CurrentVersion> current) {
+        return find(earlierTopics, cluster, stored, current);
+    }
+
+    private static <T> Optional<T> find(
+            BoundedMap<Key, Cached<T>> cache, String cluster, GroupSummary stored, Optional<CurrentVersion> current) {
+        return Optional.ofNullable(cache.use(new Key(cluster, stored.groupId())))
                 .filter(known -> known.revision.equals(Revision.of(stored, current)))
-                .map(Cached::summary);
+                .map(Cached::value);
     }
 
     void put(String cluster, GroupSummary stored, CurrentVersion current, TopologySummary summary) {
-        summaries.put(new Key(cluster, stored.groupId()), new Cached(Revision.of(stored, current), summary));
+        summaries.put(
+                new Key(cluster, stored.groupId()), new Cached<>(Revision.of(stored, Optional.of(current)), summary));
+    }
+
+    void putEarlier(String cluster, GroupSummary stored, Optional<CurrentVersion> current, EarlierTopics topics) {
+        earlierTopics.put(new Key(cluster, stored.groupId()), new Cached<>(Revision.of(stored, current), topics));
     }
 }

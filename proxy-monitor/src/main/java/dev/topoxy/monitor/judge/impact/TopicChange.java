@@ -11,6 +11,7 @@ import dev.topoxy.monitor.model.topic.ApplicationTopics.Role;
 import dev.topoxy.monitor.model.topic.ApplicationTopics.Source;
 import dev.topoxy.monitor.model.topic.ApplicationTopics.Use;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
@@ -22,8 +23,9 @@ public sealed interface TopicChange {
      *
      * @param partitions as {@link dev.topoxy.filters.topology.layout.TaskLayout#of} expects them
      * @param hasCompactedRecords whether the topic that changes is compacted, and has been written
+     * @param createsTopics whether any broker has {@code auto.create.topics.enable}; empty if that is unknown
      */
-    record BrokerFacts(Map<String, Integer> partitions, boolean hasCompactedRecords) {}
+    record BrokerFacts(Map<String, Integer> partitions, boolean hasCompactedRecords, Optional<Boolean> createsTopics) {}
 
     String topic();
 
@@ -89,6 +91,10 @@ public sealed interface TopicChange {
                     facts.hasCompactedRecords()
                             ? WRONG_RESULTS.because(COMPACTED)
                             : FINE.because("It only writes the topic. Its keys move to other partitions.");
+                case FORMER_OUTPUT ->
+                    facts.hasCompactedRecords()
+                            ? WRONG_RESULTS.because(COMPACTED)
+                            : FINE.because("It has only written the topic, in an earlier version.");
                 case REPARTITION, CHANGELOG ->
                     STOPS.because("Kafka Streams rejects an internal topic with another number of partitions than it"
                             + " expects, at the latest in the next rebalance.");
@@ -124,8 +130,10 @@ public sealed interface TopicChange {
                     STOPS.because(
                             "Its global store gets no more records, and no instance can start without the topic.");
                 case TABLE_INPUT -> LOSES_STATE.because("The topic is the only backup of one of its tables.");
-                case OUTPUT ->
-                    STOPS.because("It blocks when it next writes the topic, unless the brokers create missing topics.");
+                case OUTPUT -> onWriter(facts);
+                case FORMER_OUTPUT ->
+                    UNKNOWN.because("An earlier version wrote the topic, and a rollback would need it. Any version can"
+                            + " write a topic that its topology does not name, such as a dead-letter topic.");
                 case CHANGELOG ->
                     LOSES_STATE.because("The topic is the only backup of its store "
                             + InternalTopics.store(user.name(), topic) + ". A task that moves starts empty.");
@@ -134,6 +142,20 @@ public sealed interface TopicChange {
                 case LEFTOVER, OFFSETS ->
                     ofFormerUse(user, "The running version does not use the topic. A rollback would need it.");
             };
+        }
+
+        private static Impact onWriter(BrokerFacts facts) {
+            if (facts.createsTopics().isEmpty()) {
+                return UNKNOWN.because(
+                        "It blocks when it next writes the topic, unless the brokers create missing topics."
+                                + " To let Topoxy see that, allow its user DESCRIBE_CONFIGS on the cluster.");
+            }
+            return facts.createsTopics().get()
+                    ? UNKNOWN.because(
+                            "It runs on if its principal may create the topic: the brokers then create it again,"
+                                    + " empty and with their default partitions and settings. Otherwise it blocks.")
+                    : STOPS.because(
+                            "It blocks when it next writes the topic, because the brokers create no missing topics.");
         }
     }
 }

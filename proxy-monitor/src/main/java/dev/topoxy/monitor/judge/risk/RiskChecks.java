@@ -11,6 +11,7 @@ import dev.topoxy.monitor.limit.Packed;
 import dev.topoxy.monitor.model.application.Application;
 import dev.topoxy.monitor.model.offset.OffsetBreak;
 import dev.topoxy.monitor.model.topic.ApplicationTopics;
+import dev.topoxy.monitor.model.topic.TopicDirectory;
 import dev.topoxy.monitor.observe.query.BrokerQueries;
 import dev.topoxy.monitor.observe.query.QueryBudget;
 import dev.topoxy.monitor.observe.query.RequestedTopics;
@@ -77,8 +78,13 @@ public final class RiskChecks implements AutoCloseable {
     public static Map<String, RiskReport> checkOnce(
             BrokerQueries queries, List<Application> applications, ModelClock clock) {
         BrokerAnswers facts = new BrokerAnswers(queries, true, HeapShare.unlimited(), clock);
-        Supplier<Stream<RiskInspection>> inspections =
-                () -> applications.stream().map(each -> new RiskInspection(each, ClientSettings.NONE, facts));
+        Supplier<Stream<RiskInspection>> inspections = () -> applications.stream()
+                .map(each -> new RiskInspection(
+                        each,
+                        TopicDirectory.withoutStore(
+                                each, facts.requestedTopics(each.name()).value()),
+                        ClientSettings.NONE,
+                        facts));
         Supplier<List<RiskQuestions>> questions =
                 () -> inspections.get().map(RiskQuestions::of).toList();
         facts.updateRequestedTopics(questions.get());
@@ -100,11 +106,6 @@ public final class RiskChecks implements AutoCloseable {
                         : each)
                 .toList();
         return new RiskReport(report.risks(), notChecked, report.hasWindows());
-    }
-
-    /** Collects the topics that {@link #inspect} and {@link #report} need. Thread-safe; does not block. */
-    public ApplicationTopics topicsOf(Application application) {
-        return RiskInspection.topicsOf(application, facts);
     }
 
     /** Returns the internal topics of a streams group, if the cached answer is not older than the given time. Thread-safe. */
@@ -156,10 +157,10 @@ public final class RiskChecks implements AutoCloseable {
      * Returns whether a changelog that has lost records at its start or at its end has lost records that its state
      * store needs.
      */
-    public boolean provesLoss(Application application, OffsetBreak gap) {
+    public boolean provesLoss(Application application, ApplicationTopics topics, OffsetBreak gap) {
         ClientSettings settings = clients.apply(application.name());
         if (gap.cause() == OffsetBreak.Cause.TRIMMED) {
-            return CleanupRules.losesWhenTrimmed(new RiskInspection(application, settings, facts), gap.topic());
+            return CleanupRules.losesWhenTrimmed(new RiskInspection(application, topics, settings, facts), gap.topic());
         }
         // With acks=1, a lower end offset proves nothing. The end that clients see stays behind the acknowledged writes
         // while a follower is slow.

@@ -39,25 +39,12 @@ final class RiskInspection {
 
     private record Omitted(Set<Kind> kinds, Set<String> topics) {}
 
-    RiskInspection(Application application, ClientSettings clients, BrokerAnswers facts) {
-        this(application, topicsOf(application, facts), clients, facts);
-    }
-
     RiskInspection(Application application, ApplicationTopics topics, ClientSettings clients, BrokerAnswers facts) {
         this.application = application;
         this.clients = clients;
         this.facts = facts;
         this.topics = topics;
         changelogs = topicsThatAre(Role.CHANGELOG::equals);
-    }
-
-    /** Returns the topics in a snapshot, and the internal ones that the group coordinator has named. */
-    static ApplicationTopics topicsOf(Application application, BrokerAnswers facts) {
-        return facts.requestedTopics(application.name())
-                .value()
-                .filter(any -> application.membership().uses(Protocol.STREAMS))
-                .map(requested -> ApplicationTopics.of(application, requested))
-                .orElseGet(() -> ApplicationTopics.of(application));
     }
 
     Application application() {

@@ -8,6 +8,7 @@ import dev.topoxy.monitor.judge.risk.Risk.Kind;
 import dev.topoxy.monitor.model.application.Application;
 import dev.topoxy.monitor.model.topic.ApplicationTopics;
 import dev.topoxy.monitor.model.topic.ApplicationTopics.Role;
+import dev.topoxy.monitor.model.topic.ApplicationTopics.Source;
 import dev.topoxy.monitor.model.topic.ApplicationTopics.Use;
 import dev.topoxy.monitor.observe.query.LogSettings;
 import java.util.List;
@@ -61,6 +62,7 @@ final class UnusedTopicRules {
     static Stream<String> borrowedTopics(RiskInspection inspection) {
         Application application = inspection.application();
         return inspection.topics().uses().stream()
+                .filter(use -> !use.role().isOfEarlierVersion())
                 .map(Use::topic)
                 .filter(topic -> InternalTopics.mayBelongToApplication(topic) && !application.isInternal(topic));
     }
@@ -68,7 +70,7 @@ final class UnusedTopicRules {
     /** Returns the unused topics whose settings and owner the brokers have to be asked for. */
     static List<String> inDoubt(RiskInspection inspection) {
         return candidates(inspection).stream()
-                .filter(topic -> !isProven(inspection.application(), topic))
+                .filter(topic -> !isProven(inspection, topic))
                 .toList();
     }
 
@@ -80,7 +82,7 @@ final class UnusedTopicRules {
                 inspection.facts().topicsWithPrefix(inspection.application().name()), Kind.UNUSED_TOPICS);
         List<String> unused = candidates(inspection).stream()
                 .filter(topic -> !borrowed.contains(topic))
-                .filter(topic -> isProven(inspection.application(), topic) || isOwn(inspection, topic))
+                .filter(topic -> isProven(inspection, topic) || isOwn(inspection, topic))
                 .toList();
         if (!unused.isEmpty()) {
             report(inspection, unused);
@@ -109,13 +111,12 @@ final class UnusedTopicRules {
                                 .detail(RiskText.forEach(topics)))
                 .in(topics)
                 .withCommand(ShellCommand.SHOW_END_OFFSETS, topics.get(0));
-        inspection.found(risk, topic -> !wasInTopology(application, topic));
+        inspection.found(risk, topic -> !wasInTopology(inspection, topic));
     }
 
-    private static boolean wasInTopology(Application application, String topic) {
-        return application.topology().replaced().stream()
-                .anyMatch(old -> old.changelogs().contains(topic)
-                        || old.repartitionTopics().contains(topic));
+    private static boolean wasInTopology(RiskInspection inspection, String topic) {
+        return inspection.topics().usesOf(topic).stream()
+                .anyMatch(use -> use.role() == Role.LEFTOVER && use.source() == Source.DESCRIBED);
     }
 
     /** Returns the topics with the application's prefix that it does not use, and that may be its own. Sorted. */
@@ -130,7 +131,7 @@ final class UnusedTopicRules {
                 .flatMap(Set::stream)
                 .filter(topic -> !used.contains(topic))
                 .filter(topic -> idBeforeGeneratedName(topic).stream().allMatch(application.name()::equals)
-                        || wasInTopology(application, topic))
+                        || wasInTopology(inspection, topic))
                 .filter(topic -> topics.hasAllChangelogs() || !InternalTopics.isChangelog(topics.application(), topic))
                 .sorted()
                 .toList();
@@ -141,8 +142,8 @@ final class UnusedTopicRules {
         return generated.find() ? Optional.of(topic.substring(0, generated.start())) : Optional.empty();
     }
 
-    private static boolean isProven(Application application, String topic) {
-        return wasInTopology(application, topic) || idBeforeGeneratedName(topic).isPresent();
+    private static boolean isProven(RiskInspection inspection, String topic) {
+        return wasInTopology(inspection, topic) || idBeforeGeneratedName(topic).isPresent();
     }
 
     /** Returns whether the brokers show that a topic is the application's. Lists it as not checked if they leave doubt. */

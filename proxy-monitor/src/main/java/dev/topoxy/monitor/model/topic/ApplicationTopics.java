@@ -1,7 +1,5 @@
 package dev.topoxy.monitor.model.topic;
 
-import dev.topoxy.monitor.model.application.Application;
-import dev.topoxy.monitor.observe.query.RequestedTopics;
 import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
@@ -11,8 +9,8 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * All that is known about the topics and state stores of one application or other group. {@link TopicCollector} merges
- * it from the topology and the traffic. Names are untrusted text from clients.
+ * All that is known about the topics and state stores of one application or other group. {@link TopicDirectory} merges
+ * it from the topology, the traffic and the history of versions. Names are untrusted text from clients.
  *
  * @param isDescribed whether the application has a topology description; otherwise outputs and stores may be missing
  * @param hasAllChangelogs whether the running version is known to have no other changelogs
@@ -36,6 +34,8 @@ public record ApplicationTopics(
         CHANGELOG,
         /** An internal topic that only an earlier version has used. */
         LEFTOVER,
+        /** An output of an earlier version, which the running version neither names nor is known to have written. */
+        FORMER_OUTPUT,
         /** The group has committed offsets in the topic, but is not known to read it now. */
         OFFSETS;
 
@@ -46,11 +46,15 @@ public record ApplicationTopics(
         public boolean isInternal() {
             return this == REPARTITION || this == CHANGELOG;
         }
+
+        public boolean isOfEarlierVersion() {
+            return this == LEFTOVER || this == FORMER_OUTPUT;
+        }
     }
 
     /** The evidence for a use, strongest first. */
     public enum Source {
-        /** The topology description has the topic, or the store of a changelog. */
+        /** The topology has the topic, or the store of a changelog. For a former use, an earlier topology has. */
         DESCRIBED,
         /** The traffic, the client metrics or the brokers show the use. */
         OBSERVED,
@@ -65,23 +69,6 @@ public record ApplicationTopics(
      */
     public record Use(String topic, Role role, Source source, Optional<Instant> lastSeen) {}
 
-    /** Returns the topics in the snapshot of an application, which has no topology description. */
-    public static ApplicationTopics of(Application application) {
-        return new TopicCollector(application.name())
-                .partialTopologyOf(application)
-                .traffic(application)
-                .collect();
-    }
-
-    /** Like {@link #of(Application)}, with the internal topics that the group coordinator knows. */
-    public static ApplicationTopics of(Application application, RequestedTopics requested) {
-        return new TopicCollector(application.name())
-                .partialTopologyOf(application)
-                .requested(requested, application.membership())
-                .traffic(application)
-                .collect();
-    }
-
     /** Returns the topics that the application is known to read, without internal ones. */
     public List<String> reads() {
         return topics(Role::isRead);
@@ -93,7 +80,7 @@ public record ApplicationTopics(
     }
 
     /** Returns the {@link #writes}, and those of the internal topics that are among the given inputs of any application. */
-    public List<String> writes(Set<String> inputs) {
+    List<String> writes(Set<String> inputs) {
         return Stream.concat(
                         writes().stream(), topics(Role::isInternal).stream().filter(inputs::contains))
                 .distinct()
@@ -102,7 +89,7 @@ public record ApplicationTopics(
     }
 
     /** Returns the writes that the application is seen to make although its description lacks them. */
-    public List<Use> undescribedWrites() {
+    List<Use> undescribedWrites() {
         return uses.stream()
                 .filter(use -> isDescribed && use.role == Role.OUTPUT && use.source == Source.OBSERVED)
                 .toList();
@@ -112,6 +99,15 @@ public record ApplicationTopics(
     public List<String> topics(Predicate<Role> roles) {
         return uses.stream()
                 .filter(use -> roles.test(use.role) && use.source != Source.GUESSED)
+                .map(Use::topic)
+                .distinct()
+                .toList();
+    }
+
+    /** Returns the names of the topics, sorted. Leaves out those that only the history has, which may no longer exist. */
+    public List<String> names() {
+        return uses.stream()
+                .filter(use -> !use.role.isOfEarlierVersion() || use.lastSeen.isPresent())
                 .map(Use::topic)
                 .distinct()
                 .toList();
@@ -127,7 +123,7 @@ public record ApplicationTopics(
      * @param part text in lower case
      */
     public boolean hasNameWith(String part) {
-        return Stream.concat(uses.stream().map(Use::topic), stores.stream())
+        return Stream.concat(names().stream(), stores.stream())
                 .anyMatch(name -> name.toLowerCase(Locale.ROOT).contains(part));
     }
 }

@@ -1,11 +1,12 @@
 package dev.topoxy.monitor.model.topic;
 
-import dev.topoxy.filters.coordinator.version.GroupCatalog;
+import dev.topoxy.filters.coordinator.version.EarlierTopics;
 import dev.topoxy.filters.coordinator.version.ObservedTopologyState;
 import dev.topoxy.filters.coordinator.version.SeenTopology;
 import dev.topoxy.filters.coordinator.version.TopologySummary;
-import dev.topoxy.filters.description.store.DescriptionVersion.Origin;
 import dev.topoxy.filters.group.Member;
+import dev.topoxy.filters.group.Protocol;
+import dev.topoxy.filters.group.Rebalance;
 import dev.topoxy.filters.support.LegalTopicNames;
 import dev.topoxy.filters.topology.InternalTopics;
 import dev.topoxy.filters.topology.PartialTopology;
@@ -28,17 +29,17 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Merges the evidence about the topics of one application into {@link ApplicationTopics}. Pass the topology first, and
- * then the traffic. The traffic dates the uses that the topology has, and adds those that it lacks, such as a write to a
+ * Merges the evidence about the topics of one application into {@link ApplicationTopics}, for the {@link TopicDirectory}.
+ * Pass the topology first, then the traffic, and then the history. The traffic dates the uses that the topology has, and adds those that it lacks, such as a write to a
  * dead-letter topic. Not thread-safe.
  *
  * <p>The traffic includes that of earlier versions. An input or internal topic that the topology lacks, and that was last
- * used before this version started, is therefore no longer in use. An output stays, because it may be written rarely.
+ * used before this version started, is therefore no longer in use. An output stays, because it may be written rarely,
+ * unless the history shows that it belongs to an earlier version.
  */
 public final class TopicCollector {
 
@@ -46,6 +47,7 @@ public final class TopicCollector {
     private final SortedMap<String, Map<Role, Use>> uses = new TreeMap<>();
     private List<String> stores = List.of();
     private final Set<String> statelessInputs = new HashSet<>();
+    private final Set<String> earlierInternal = new HashSet<>();
     private Map<String, String> tableInputs = Map.of();
 
     /** The changelogs that the stores of the description would have, but that the running version does not list. */
@@ -53,6 +55,10 @@ public final class TopicCollector {
 
     private boolean isDescribed;
     private boolean hasPattern;
+    private boolean hasAllChangelogs;
+
+    /** The time until which an instance of an earlier version may have run. */
+    private Instant mixedUntil = Instant.MIN;
 
     /** The roles of which the topology has all topics, each with the time since which that topology runs. */
     private final Map<Role, Instant> completeSince = new EnumMap<>(Role.class);
@@ -62,39 +68,18 @@ public final class TopicCollector {
     }
 
     /**
-     * Starts with the best topology that is known of a group.
-     *
-     * @param running returns the topology that the traffic shows. It is not called for a pushed description.
-     */
-    public static TopicCollector ofTopology(
-            String name,
-            GroupCatalog groups,
-            Optional<TopologySummary> description,
-            Supplier<Optional<PartialTopology>> running) {
-        TopicCollector collector = new TopicCollector(name);
-        if (description.isEmpty()) {
-            return running.get()
-                    .map(topology -> collector.observed(topology, groups.topologyState(name)))
-                    .or(() -> groups.seenTopics(name).map(collector::assigned))
-                    .orElse(collector);
-        }
-        collector.described(description.get());
-        groups.current(name)
-                .filter(version -> version.origin() == Origin.PUBLISHED)
-                .flatMap(any -> running.get())
-                .ifPresent(collector::published);
-        return collector;
-    }
-
-    /**
      * Adds a topology description. It does not show whether a store has a changelog, so each is assumed to have one
      * unless {@link #allChangelogs} says otherwise.
      */
     public TopicCollector described(TopologySummary summary) {
         Set<String> global = Set.copyOf(summary.flow().globalTopics());
-        summary.reads()
-                .forEach(
-                        topic -> add(topic, global.contains(topic) ? Role.GLOBAL_INPUT : Role.INPUT, Source.DESCRIBED));
+        for (String topic : summary.reads()) {
+            if (summary.matched().contains(topic)) {
+                add(topic, Role.PATTERN_INPUT, Source.OBSERVED);
+            } else {
+                add(topic, global.contains(topic) ? Role.GLOBAL_INPUT : Role.INPUT, Source.DESCRIBED);
+            }
+        }
         addAll(summary.writes(), Role.OUTPUT, Source.DESCRIBED);
         addAll(summary.internal(), Role.REPARTITION, Source.DESCRIBED);
         summary.flow().subtopologies().stream()
@@ -106,13 +91,14 @@ public final class TopicCollector {
         stores = summary.stores();
         tableInputs = summary.tableInputs();
         isDescribed = true;
+        mixedUntil = summary.storedAt();
         hasPattern = summary.flow().hasPattern();
         hasAll(summary.storedAt(), Role.INPUT, Role.REPARTITION, Role.CHANGELOG);
         return this;
     }
 
     /** Adds the topology of an application without a description, and what the version before it has left behind. */
-    private TopicCollector observed(PartialTopology topology, ObservedTopologyState state) {
+    void observed(PartialTopology topology, ObservedTopologyState state) {
         addAll(topology.sourceTopics(), Role.INPUT, Source.OBSERVED);
         addAll(topology.globalTopics(), Role.GLOBAL_INPUT, Source.OBSERVED);
         addAll(topology.outputs(), Role.OUTPUT, Source.OBSERVED);
@@ -122,34 +108,33 @@ public final class TopicCollector {
         hasAll(state.since(), Role.INPUT, Role.REPARTITION);
         if (topology.changelogsComplete()) {
             hasAll(state.since(), Role.CHANGELOG);
+            hasAllChangelogs = true;
         }
-        state.replaced().filter(any -> topology.changelogsComplete()).stream()
-                .flatMap(old -> Stream.concat(old.changelogs().stream(), old.repartitionTopics().stream()))
-                .filter(topic -> isInternal(topic) && !uses.containsKey(topic))
-                .forEach(topic -> add(topic, Role.LEFTOVER, Source.OBSERVED));
-        return this;
-    }
-
-    /** Adds the topology in a snapshot, as the traffic has shown it, or else as the brokers describe it. */
-    TopicCollector partialTopologyOf(Application snapshot) {
-        snapshot.partialTopology().ifPresent(topology -> observed(topology, snapshot.topology()));
-        return this;
+        state.replaced().ifPresent(old -> {
+            earlierInternal.addAll(old.changelogs());
+            earlierInternal.addAll(old.repartitionTopics());
+        });
     }
 
     /** Adds the internal topics of a streams group. Its topology is at least as old as the tasks of its members. */
-    TopicCollector requested(RequestedTopics topics, Membership membership) {
-        topics.changelogs().keySet().forEach(this::changelog);
+    void requested(RequestedTopics topics, Membership membership) {
+        if (!isDescribed && !membership.uses(Protocol.STREAMS)) {
+            return;
+        }
+        allChangelogs(topics.changelogs().keySet());
         addAll(topics.repartitionTopics(), Role.REPARTITION, Source.OBSERVED);
         Instant since = membership.members().stream()
                 .map(Member::tasksChanged)
                 .min(Comparator.naturalOrder())
                 .orElse(Instant.MIN);
         Stream.of(Role.REPARTITION, Role.CHANGELOG).forEach(role -> completeSince.putIfAbsent(role, since));
-        return this;
     }
 
     /** Adds what the traffic has shown of the version that a published description belongs to. */
-    private void published(PartialTopology running) {
+    void published(PartialTopology running) {
+        addAll(running.repartitionTopics(), Role.REPARTITION, Source.OBSERVED);
+        addAll(running.globalTopics(), Role.GLOBAL_INPUT, Source.OBSERVED);
+        running.changelogs().forEach(this::changelog);
         running.outputs().forEach(topic -> written(topic, Source.OBSERVED, Optional.empty()));
         if (running.changelogsComplete()) {
             allChangelogs(running.changelogs());
@@ -170,7 +155,9 @@ public final class TopicCollector {
      */
     public void allChangelogs(Collection<String> topics) {
         topics.forEach(this::changelog);
+        hasAllChangelogs = true;
         unlistedChangelogs = stores.stream()
+                .filter(store -> isDescribed)
                 .map(store -> InternalTopics.changelog(application, store))
                 .collect(Collectors.toCollection(HashSet::new));
         topics.forEach(unlistedChangelogs::remove);
@@ -181,11 +168,10 @@ public final class TopicCollector {
     }
 
     /** Adds the topics of a group without any topology, such as plain consumers. */
-    private TopicCollector assigned(SeenTopology.Topics topics) {
+    void assigned(SeenTopology.Topics topics) {
         addAll(topics.inputs(), Role.INPUT, Source.OBSERVED);
         addAll(topics.outputs(), Role.OUTPUT, Source.OBSERVED);
         hasAll(Instant.MAX, Role.INPUT);
-        return this;
     }
 
     /** Adds the requests, metrics and offsets in the snapshot of an application. */
@@ -222,11 +208,15 @@ public final class TopicCollector {
                 .filter(output -> !isInternal(output.topic()))
                 .forEach(output -> written(output.topic(), ofWrites, Optional.empty()));
         snapshot.offsets().topics().forEach(this::committed);
-        return reported(snapshot.metrics());
+        reported(snapshot.metrics());
+        snapshot.membership().rebalances().stream()
+                .map(Rebalance::time)
+                .forEach(time -> mixedUntil = time.isAfter(mixedUntil) ? time : mixedUntil);
+        return this;
     }
 
     /** Adds the topics for which the running clients report metrics. */
-    public TopicCollector reported(ApplicationMetrics metrics) {
+    private void reported(ApplicationMetrics metrics) {
         for (ApplicationMetrics.Flow flow : metrics.flows()) {
             if (!LegalTopicNames.isLegal(flow.topic())) {
                 continue;
@@ -237,19 +227,62 @@ public final class TopicCollector {
                 read(flow.topic(), Optional.empty());
             }
         }
+    }
+
+    /** Adds the topics of earlier versions that the running version is not known to use in the same way. */
+    TopicCollector history(EarlierTopics earlier) {
+        earlierInternal.addAll(earlier.internal());
+        earlierInternal.stream().filter(this::isLeftOver).forEach(topic -> add(topic, Role.LEFTOVER, Source.DESCRIBED));
+        for (Map<Role, Use> roles : uses.values()) {
+            Use write = roles.get(Role.OUTPUT);
+            if (write != null && isFormerWrite(write, earlier)) {
+                roles.remove(Role.OUTPUT);
+                roles.put(
+                        Role.FORMER_OUTPUT,
+                        new Use(write.topic(), Role.FORMER_OUTPUT, write.source(), write.lastSeen()));
+            }
+        }
+        earlier.sinks().forEach(topic -> formerOutput(topic, Source.DESCRIBED));
+        earlier.seenOutputs().forEach(topic -> formerOutput(topic, Source.OBSERVED));
         return this;
     }
 
+    private boolean isLeftOver(String topic) {
+        return isInternal(topic)
+                && completeSince.containsKey(internalRole(topic))
+                && rolesOf(topic).keySet().stream().allMatch(Role.LEFTOVER::equals);
+    }
+
+    /**
+     * Returns whether a write that the description lacks is one of an earlier version. In a rolling deployment, the old
+     * instances write their sinks until they leave. Any other write of the previous version still counts, because a
+     * dead-letter topic may get a record only rarely.
+     */
+    private boolean isFormerWrite(Use write, EarlierTopics earlier) {
+        if (!isDescribed || write.source() == Source.DESCRIBED) {
+            return false;
+        }
+        return earlier.sinks().contains(write.topic())
+                ? write.lastSeen().filter(mixedUntil::isBefore).isEmpty()
+                : write.lastSeen().filter(earlier.previousSince()::isAfter).isPresent();
+    }
+
+    private void formerOutput(String topic, Source source) {
+        if (rolesOf(topic).keySet().stream().noneMatch(role -> role == Role.OUTPUT || role.isInternal())) {
+            add(topic, Role.FORMER_OUTPUT, source);
+        }
+    }
+
     /** Returns whether the evidence so far has a topic. */
-    public boolean has(String topic) {
-        return uses.containsKey(topic);
+    boolean has(String topic) {
+        return uses.containsKey(topic) || earlierInternal.contains(topic);
     }
 
     public ApplicationTopics collect() {
         return new ApplicationTopics(
                 application,
                 isDescribed,
-                completeSince.containsKey(Role.CHANGELOG),
+                hasAllChangelogs,
                 uses.values().stream()
                         .flatMap(roles -> roles.values().stream())
                         .filter(use -> !isRefuted(use))
@@ -304,7 +337,7 @@ public final class TopicCollector {
     }
 
     private void internal(String topic, Optional<Instant> time) {
-        Role role = InternalTopics.isChangelog(application, topic) ? Role.CHANGELOG : Role.REPARTITION;
+        Role role = internalRole(topic);
         if (!confirm(topic, time, role)) {
             add(new Use(topic, isOver(role, time) ? Role.LEFTOVER : role, Source.OBSERVED, time));
         }
@@ -329,6 +362,10 @@ public final class TopicCollector {
 
     private boolean isInternal(String topic) {
         return InternalTopics.isChangelog(application, topic) || InternalTopics.isRepartitionTopic(application, topic);
+    }
+
+    private Role internalRole(String topic) {
+        return InternalTopics.isChangelog(application, topic) ? Role.CHANGELOG : Role.REPARTITION;
     }
 
     private void hasAll(Instant since, Role... roles) {

@@ -1,5 +1,5 @@
 /**
- * Which topics an application uses, how, and according to which evidence. Start at {@link ApplicationTopics}.
+ * Which topics an application uses, how, and according to which evidence. Start at {@link TopicDirectory}.
  */
 @NullMarked
 package dev.topoxy.monitor.model.topic;

@@ -32,6 +32,7 @@ record AdminTopicQueries(AdminQueries queries) implements TopicQueries {
     static final int NAMES_PER_REQUEST = 100;
 
     private static final String OFFSETS_RETENTION = "offsets.retention.minutes";
+    private static final String AUTO_CREATE_TOPICS = "auto.create.topics.enable";
 
     @Override
     public Answers<String, LogSettings> settings(Set<String> topics) {
@@ -122,6 +123,22 @@ record AdminTopicQueries(AdminQueries queries) implements TopicQueries {
                         admin.describeConfigs(List.of(resource)).values(), resource)
                 .thenApply(config -> Duration.ofMinutes(
                         Integer.parseInt(required(config, OFFSETS_RETENTION).value()))));
+    }
+
+    @Override
+    public Answers<String, Boolean> createsTopics() {
+        Answers<String, Set<Integer>> brokers = brokers();
+        List<ConfigResource> resources = brokers.ofCluster().orElse(Set.of()).stream()
+                .map(id -> new ConfigResource(ConfigResource.Type.BROKER, String.valueOf(id)))
+                .toList();
+        if (resources.isEmpty()) {
+            return new Answers<>(Map.of(), brokers.errors());
+        }
+        return queries.aboutCluster(admin -> admin.describeConfigs(resources)
+                .all()
+                .thenApply(configs -> configs.values().stream()
+                        .anyMatch(config -> Boolean.parseBoolean(
+                                required(config, AUTO_CREATE_TOPICS).value()))));
     }
 
     /** Brokers silently leave out the groups that a user may not describe, unless it may describe the cluster. */

@@ -49,6 +49,12 @@ public interface TopicQueries {
     Answers<String, Duration> offsetsRetention(int broker);
 
     /**
+     * Returns whether any broker creates a missing topic when a client asks for it. Needs DESCRIBE_CONFIGS on the
+     * cluster.
+     */
+    Answers<String, Boolean> createsTopics();
+
+    /**
      * Returns the type of each group of the cluster. If groups may be missing, the answer has the others and also an error.
      * Needs DESCRIBE on the cluster to be complete.
      */

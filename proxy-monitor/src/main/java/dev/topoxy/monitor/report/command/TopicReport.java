@@ -18,13 +18,13 @@ import dev.topoxy.monitor.model.topic.ApplicationTopics.Role;
 import dev.topoxy.monitor.model.topic.ApplicationTopics.Source;
 import dev.topoxy.monitor.model.topic.ApplicationTopics.Use;
 import dev.topoxy.monitor.model.topic.BrokerTopic;
+import dev.topoxy.monitor.model.topic.TopicDirectory;
 import dev.topoxy.monitor.observe.group.Membership;
 import dev.topoxy.monitor.observe.query.BrokerQueries.Answers;
 import dev.topoxy.monitor.observe.query.LogSettings;
 import dev.topoxy.monitor.round.Verdict;
 import dev.topoxy.monitor.view.Applications;
 import dev.topoxy.monitor.view.Coverage;
-import dev.topoxy.monitor.view.TopicDirectory;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -73,14 +73,7 @@ public final class TopicReport {
     }
 
     private void addOwnerByName(String group) {
-        if (!users.containsKey(group) && directory.isLeftOver(group, topic)) {
-            addUser(group, Role.LEFTOVER, Source.DESCRIBED);
-        } else {
-            addUser(
-                    group,
-                    InternalTopics.isChangelog(group, topic) ? Role.CHANGELOG : Role.REPARTITION,
-                    Source.GUESSED);
-        }
+        addUser(group, InternalTopics.isChangelog(group, topic) ? Role.CHANGELOG : Role.REPARTITION, Source.GUESSED);
     }
 
     private BrokerTopic askBrokers() {
@@ -127,7 +120,7 @@ public final class TopicReport {
     }
 
     private static boolean isOrWasWriter(Role role) {
-        return role == Role.OUTPUT || role == Role.LEFTOVER || role.isInternal();
+        return role == Role.OUTPUT || role.isOfEarlierVersion() || role.isInternal();
     }
 
     private Stream<Use> allUses() {
@@ -237,10 +230,25 @@ public final class TopicReport {
         var facts = new TopicChange.BrokerFacts(
                 counts,
                 change instanceof TopicChange.AddPartitions
-                        && hasCompactedRecords().orElse(false));
+                        && hasCompactedRecords().orElse(false),
+                change instanceof TopicChange.Delete && batch.stream().anyMatch(this::writesTopic)
+                        ? createsTopics()
+                        : Optional.empty());
         return batch.stream()
                 .collect(Collectors.toMap(
                         TopicUser::name, user -> change.impactOn(user, facts, confirmed.of(user.name()))));
+    }
+
+    private boolean writesTopic(TopicUser user) {
+        return user.topics().writes().contains(topic);
+    }
+
+    /** Returns whether the brokers create a missing topic when a client writes it, if they say. Blocks. */
+    private Optional<Boolean> createsTopics() {
+        return applications
+                .brokers()
+                .filter(any -> partitions().isPresent())
+                .flatMap(brokers -> brokers.topics().createsTopics().ofCluster());
     }
 
     private TopicUser user(String name) {

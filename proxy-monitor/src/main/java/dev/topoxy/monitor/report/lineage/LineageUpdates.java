@@ -1,15 +1,14 @@
 package dev.topoxy.monitor.report.lineage;
 
-import dev.topoxy.filters.coordinator.version.CurrentVersion;
 import dev.topoxy.filters.coordinator.version.DescriptionUnavailableException;
-import dev.topoxy.filters.coordinator.version.GroupCatalog;
 import dev.topoxy.filters.description.lineage.LineageExporter;
 import dev.topoxy.filters.description.store.DescriptionVersion.Origin;
 import dev.topoxy.filters.description.store.GroupDocument;
 import dev.topoxy.filters.group.Member;
+import dev.topoxy.monitor.model.topic.TopicDirectory;
 import dev.topoxy.monitor.observe.group.GroupRegistry;
+import dev.topoxy.monitor.round.Verdict;
 import dev.topoxy.monitor.view.Applications;
-import dev.topoxy.monitor.view.TopicDirectory;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -25,8 +24,16 @@ public final class LineageUpdates {
 
     private final GroupRegistry membersHere;
 
-    /** For each application, a hash of the facts for which the catalog is up to date. */
-    private Map<String, Integer> reported = Map.of();
+    /**
+     * The facts for which the catalog is up to date.
+     *
+     * @param push a hash of the version and the members
+     * @param topics a hash of all topics of the last diagnosis. While it stays the same, so do the outputs.
+     * @param outputs a hash of the outputs that the description lacks
+     */
+    private record Reported(int push, int topics, int outputs) {}
+
+    private Map<String, Reported> reported = Map.of();
 
     public LineageUpdates(GroupRegistry membersHere) {
         this.membersHere = membersHere;
@@ -34,43 +41,52 @@ public final class LineageUpdates {
 
     /** Queues an event for each application whose outputs may have changed. Blocks while descriptions are read. */
     public void update(Applications applications, LineageExporter catalog) {
-        Map<String, Integer> next = new HashMap<>();
+        Map<String, Reported> next = new HashMap<>();
         for (String name : membersHere.groupIds()) {
-            facts(applications, name)
-                    .filter(facts -> facts.equals(reported.get(name)) || report(applications, name, catalog))
+            push(applications, name)
+                    .flatMap(push -> applications
+                            .lastVerdict(name)
+                            .flatMap(verdict -> update(applications, verdict, push, catalog)))
                     .ifPresent(facts -> next.put(name, facts));
         }
         reported = next;
     }
 
     /** Returns empty unless the application has a pushed description, and members at this proxy. */
-    private Optional<Integer> facts(Applications applications, String name) {
+    private Optional<Integer> push(Applications applications, String name) {
         List<String> members = membersHere.peek(name).stream()
                 .flatMap(membership -> membership.members().stream())
                 .map(Member::id)
                 .toList();
-        Optional<CurrentVersion> pushed =
-                applications.groups().current(name).filter(version -> version.origin() == Origin.PUSHED);
         return applications
-                .lastVerdict(name)
-                .filter(any -> pushed.isPresent() && !members.isEmpty())
-                .map(verdict -> Objects.hash(pushed, members, verdict.snapshot().topics()));
+                .groups()
+                .current(name)
+                .filter(version -> version.origin() == Origin.PUSHED && !members.isEmpty())
+                .map(version -> Objects.hash(version, members));
     }
 
-    /** Returns false if a description cannot be read now. */
-    private static boolean report(Applications applications, String name, LineageExporter catalog) {
-        GroupCatalog groups = applications.groups();
+    /** Returns empty if a description cannot be read now. */
+    private Optional<Reported> update(Applications applications, Verdict verdict, int push, LineageExporter catalog) {
+        String name = verdict.name();
+        int topics = verdict.snapshot().topics().hashCode();
+        Optional<Reported> last = Optional.ofNullable(reported.get(name)).filter(known -> known.push == push);
+        if (last.filter(known -> known.topics == topics).isPresent()) {
+            return last;
+        }
         TopicDirectory directory = new TopicDirectory(applications);
         List<String> outputs = directory.undescribedOutputs(name);
         try {
-            if (!outputs.isEmpty()) {
-                groups.document(name)
+            if (!outputs.isEmpty()
+                    && last.filter(known -> known.outputs == outputs.hashCode()).isEmpty()) {
+                applications
+                        .groups()
+                        .document(name)
                         .map(GroupDocument::current)
                         .ifPresent(version -> catalog.seenWriting(name, version, outputs));
             }
-            return directory.skipped() == 0;
+            return Optional.of(new Reported(push, topics, outputs.hashCode())).filter(any -> directory.skipped() == 0);
         } catch (DescriptionUnavailableException e) {
-            return false;
+            return Optional.empty();
         }
     }
 }

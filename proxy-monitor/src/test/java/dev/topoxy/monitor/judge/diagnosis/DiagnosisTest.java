@@ -3,7 +3,6 @@ package dev.topoxy.monitor.judge.diagnosis;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.topoxy.core.limit.HeapShare;
-import dev.topoxy.filters.coordinator.version.GroupCatalog;
 import dev.topoxy.filters.deploy.Deployment;
 import dev.topoxy.filters.deploy.WaitReason;
 import dev.topoxy.filters.group.Member;
@@ -15,21 +14,18 @@ import dev.topoxy.filters.group.Tasks;
 import dev.topoxy.filters.support.HumanReadable;
 import dev.topoxy.filters.topology.diff.ChangeRule;
 import dev.topoxy.filters.topology.diff.Consequence;
-import dev.topoxy.monitor.StubbedModel;
 import dev.topoxy.monitor.judge.diagnosis.Problem.Kind;
 import dev.topoxy.monitor.model.application.Application;
 import dev.topoxy.monitor.model.expectation.DeclaredLimits;
 import dev.topoxy.monitor.model.offset.GroupOffsets;
 import dev.topoxy.monitor.model.offset.PartitionOffsets;
 import dev.topoxy.monitor.model.offset.PartitionState;
-import dev.topoxy.monitor.observe.group.GroupRegistry;
 import dev.topoxy.monitor.observe.group.Membership;
 import dev.topoxy.monitor.observe.telemetry.ApplicationMetrics.Direction;
 import dev.topoxy.monitor.observe.telemetry.ApplicationMetrics.Flow;
 import dev.topoxy.monitor.observe.telemetry.ApplicationMetrics.State;
 import dev.topoxy.monitor.observe.telemetry.ApplicationMetrics.StreamProcess;
 import dev.topoxy.monitor.observe.telemetry.ApplicationMetrics.StreamThread;
-import dev.topoxy.monitor.testkit.Clocks;
 import dev.topoxy.monitor.testkit.Offsets;
 import dev.topoxy.monitor.testkit.PartitionBuilder;
 import dev.topoxy.monitor.testkit.ReportedMetrics;
@@ -41,7 +37,6 @@ import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
-import java.util.Set;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -174,14 +169,12 @@ class DiagnosisTest {
     void dropped_records_are_a_problem_until_a_minute_has_passed_without_them() {
         HeapShare share = HeapShare.ofBytes(5 << 20);
         ProblemTracker tracker = new ProblemTracker("main", share, System::nanoTime);
-        GroupCatalog catalog = new StubbedModel(
-                        new GroupRegistry(share, System::nanoTime, () -> now), Clocks.wall(() -> now))
-                .catalog();
+
         int last = 500;
         for (int second = 0; second < last + 120; second += 5) {
             now = NOW.plusSeconds(second);
             metrics.drop("0_2", second < last + 60 ? 1_204 : 0, 1_000L * (Math.min(second, last) / 10));
-            tracker.update(shop(), MetricsDiagnosis.of(shop()), new Lineage(catalog, metrics, Set.of()), false, false);
+            tracker.update(shop(), MetricsDiagnosis.of(shop()), new Lineage(fits -> List.of()), false, false);
             assertThat(tracker.reported("shop"))
                     .as("after %d s", second)
                     .hasSize(second >= 10 && second < last + 65 ? 1 : 0);

@@ -15,7 +15,6 @@ import dev.topoxy.monitor.testkit.Clocks;
 import dev.topoxy.monitor.testkit.ReportedMetrics;
 import java.time.Instant;
 import java.util.List;
-import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -53,7 +52,7 @@ class ProblemTrackerTest {
     private void find(int seconds, List<Problem> found) {
         for (int passed = 0; passed < seconds; passed += 5) {
             now = now.plusSeconds(5);
-            tracker.update(shop(), found, new Lineage(catalog, new ReportedMetrics("shop"), Set.of()), false, false);
+            tracker.update(shop(), found, new Lineage(fits -> List.of()), false, false);
             timelines.record(shop(), tracker.asExplained("shop"), catalog);
         }
     }

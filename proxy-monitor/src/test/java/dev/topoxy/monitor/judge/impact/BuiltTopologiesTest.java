@@ -360,7 +360,7 @@ class BuiltTopologiesTest {
             partitions.put(topic, isMissing ? 0 : matched.getOrDefault(topic, sizes.getOrDefault(topic, 4)));
         });
         partitions.values().removeIf(size -> size < 0);
-        return change.impactOn(user, new TopicChange.BrokerFacts(partitions, isCompacted), confirmed);
+        return change.impactOn(user, new TopicChange.BrokerFacts(partitions, isCompacted, Optional.empty()), confirmed);
     }
 
     private static TopologySummary summary(ClientTopology client, TopicFlow flow) {
@@ -369,7 +369,7 @@ class BuiltTopologiesTest {
         List<String> writes = internal.excludeFrom(
                 TopologyNames.sinkTopics(client.description().subtopologies()));
         return new TopologySummary(
-                "", 0, NOW, 1, 0, 0, reads, writes, List.copyOf(internal.all()), List.of(), Map.of(), flow);
+                "", 0, NOW, 1, 0, 0, reads, Set.of(), writes, List.copyOf(internal.all()), List.of(), Map.of(), flow);
     }
 
     private Application snapshot() {

@@ -124,8 +124,7 @@ class ChangelogRisksTest extends RiskFixture {
 
         assertThat(risk.command().orElseThrow()).endsWith("--add-config " + fix);
         assertThat(risk.text()).contains(actual.substring(actual.indexOf(' ') + 1), "disk space");
-        assertThat(checks.provesLoss(shop.build(), gap(OffsetBreak.Cause.TRIMMED)))
-                .isEqualTo(losesWhenTrimmed);
+        assertThat(provesLoss(shop.build(), gap(OffsetBreak.Cause.TRIMMED))).isEqualTo(losesWhenTrimmed);
     }
 
     private static OffsetBreak gap(OffsetBreak.Cause cause) {
@@ -137,7 +136,7 @@ class ChangelogRisksTest extends RiskFixture {
     void a_changelog_may_end_before_writes_that_only_its_leader_has_acknowledged(int acks, boolean isLoss) {
         clients = ClientSettings.wroteWith(new ClientSettings.Acks(acks, NOW));
 
-        assertThat(checks.provesLoss(classic("shop", COUNTS).build(), gap(OffsetBreak.Cause.TRUNCATED)))
+        assertThat(provesLoss(classic("shop", COUNTS).build(), gap(OffsetBreak.Cause.TRUNCATED)))
                 .isEqualTo(isLoss);
     }
 
@@ -154,5 +153,9 @@ class ChangelogRisksTest extends RiskFixture {
         diagnose(shop, 2);
 
         assertThat(reportNow(shop).hasWindows()).isEqualTo(hasWindows);
+    }
+
+    private boolean provesLoss(Application application, OffsetBreak gap) {
+        return checks.provesLoss(application, topicsOf(application, checks), gap);
     }
 }

@@ -13,6 +13,8 @@ import dev.topoxy.monitor.judge.diagnosis.Problem;
 import dev.topoxy.monitor.judge.risk.Risk.Kind;
 import dev.topoxy.monitor.model.application.Application;
 import dev.topoxy.monitor.model.offset.PartitionOffsets;
+import dev.topoxy.monitor.model.topic.ApplicationTopics;
+import dev.topoxy.monitor.model.topic.TopicDirectory;
 import dev.topoxy.monitor.observe.group.GroupRegistry;
 import dev.topoxy.monitor.observe.group.Membership;
 import dev.topoxy.monitor.share.fleet.Fleet;
@@ -76,8 +78,12 @@ abstract class RiskFixture {
                 .collect(Collectors.toMap(pair -> pair[0], pair -> pair[1]));
     }
 
+    static ApplicationTopics topicsOf(Application application, RiskChecks checks) {
+        return TopicDirectory.withoutStore(application, checks.requestedTopics(application.name(), Instant.MIN));
+    }
+
     List<Problem> inspect(Application application) {
-        return checks.inspect(application, checks.topicsOf(application), List.of());
+        return checks.inspect(application, topicsOf(application, checks), List.of());
     }
 
     void diagnose(Application application, int times) {
@@ -95,7 +101,7 @@ abstract class RiskFixture {
 
     /** Returns the report without a further diagnosis. */
     RiskReport reportNow(Application application) {
-        return checks.report(application, checks.topicsOf(application));
+        return checks.report(application, topicsOf(application, checks));
     }
 
     List<Kind> kinds(Application.Builder builder) {

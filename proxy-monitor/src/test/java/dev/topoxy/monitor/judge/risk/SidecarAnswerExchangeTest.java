@@ -76,7 +76,7 @@ class SidecarAnswerExchangeTest {
         brokers.asked.clear();
         for (int round = 0; round < 60; round++) {
             for (Sidecar each : sidecars) {
-                each.checks.inspect(shop(), each.checks.topicsOf(shop()), List.of());
+                each.checks.inspect(shop(), RiskFixture.topicsOf(shop(), each.checks), List.of());
                 each.checks.askBrokers();
                 FleetLink.send(
                         each.exchange, sidecars.stream().map(Sidecar::exchange).toList());
@@ -87,7 +87,7 @@ class SidecarAnswerExchangeTest {
     }
 
     private List<Risk.Kind> risksAt(Sidecar sidecar) {
-        return sidecar.checks.report(shop(), sidecar.checks.topicsOf(shop())).risks().stream()
+        return sidecar.checks.report(shop(), RiskFixture.topicsOf(shop(), sidecar.checks)).risks().stream()
                 .map(Risk::kind)
                 .toList();
     }
