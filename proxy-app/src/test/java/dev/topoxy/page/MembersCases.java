@@ -42,6 +42,35 @@ abstract class MembersCases extends PageCases {
     }
 
     @Test
+    void the_threads_of_an_instance_that_has_left_are_not_shown_beside_a_silent_one() {
+        open("");
+        String properties = """
+                {cluster: 'prod-eu', params: {}, app: {
+                  application: 'shop', time: '2026-01-01T00:10:00Z', instances: {seen: 0, total: 1}, rebalances: [],
+                  topics: [], nodes: [], storeNames: [], taskStates: [], problems: [],
+                  members: [{member: 'a', instance: 'shop-0', active: [], memberState: 'silent'}],
+                  threads: [['a', 'shop-0'], ['b', 'shop-1']].map(([member, instance]) => ({
+                    member, instance, thread: 'StreamThread-1',
+                    spans: [{from: '2026-01-01T00:05:00Z', to: '2026-01-01T00:10:00Z', activity: 'unknown'}]}))}}
+                """;
+        assertThat(rendered("views/members.js", "Members", properties))
+                .contains("The only instance is silent.", "shop-0 StreamThread-1")
+                .doesNotContain("shop-1");
+        assertQuiet();
+    }
+
+    @Test
+    void a_stream_time_whose_task_is_unknown_belongs_to_a_partition() {
+        open("");
+        String properties = """
+                {app: {time: '2026-01-01T00:10:00Z', streamTimes: ['0_1', 'orders_eu-0'].map(task => (
+                  {task, state: 'current', streamTime: '2026-01-01T00:10:00Z'}))}}
+                """;
+        assertThat(rendered("components/stream-times.js", "StreamTimes", properties))
+                .contains("Task 0_1", "Partition orders_eu-0");
+    }
+
+    @Test
     void a_link_to_a_thread_scrolls_to_it() {
         open(application("shop", "?node=t%3Apayments"));
         browser.await("document.querySelector('.partitions a')");

@@ -16,6 +16,7 @@ import dev.topoxy.app.api.TopicState.Condition;
 import dev.topoxy.app.api.TopicState.PartitionLag;
 import dev.topoxy.app.api.Wait;
 import dev.topoxy.filters.support.HumanReadable;
+import dev.topoxy.monitor.model.application.TaskTime;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
@@ -366,7 +367,7 @@ final class Explanation {
                                 (TaskStreamTime task) -> !task.state().equals("ahead"))
                         .thenComparing(task -> task.state().equals("current")))
                 .limit(MAX_LISTED)
-                .forEach(task -> lines.add(INDENT + "task " + task.task()
+                .forEach(task -> lines.add(INDENT + TaskTime.label(task.task())
                         + (task.state().equals("current") ? "" : " (" + task.state() + ")") + ": "
                         + time(task.streamTime())));
     }

@@ -33,6 +33,12 @@ function describe({activity, broker}) {
   return (activity === 'throttled' ? 'Throttled by broker ' : 'Waiting for broker ') + broker;
 }
 
+/** Returns whether a thread was a member and no longer is, and Topoxy sees nothing else of it. */
+function hasLeft({member, spans}, members) {
+  return member !== undefined && spans.at(-1).activity === 'unknown'
+    && !members.some(each => each.member === member && each.memberState !== 'gone');
+}
+
 function Thread({instance, thread, spans, start, now}) {
   const place = time => Math.max(0, (Date.parse(time) - start) / (now - start) * 100);
   return html`
@@ -54,8 +60,9 @@ function responseTime({broker, address, responseMs, overdueMs}) {
     Broker ${broker} (${readable(address, 60)}): ${usual}${overdueMs >= SLOW_MS && `, ${duration(overdueMs)} overdue`}</li>`;
 }
 
-/** What each thread has done in the last minutes, on one time axis, and how long the brokers take. */
-export function Activity({app: {threads = [], brokers = [], time}}) {
+/** What each present thread has done in the last minutes, on one time axis, and how long the brokers take. */
+export function Activity({app: {threads: all = [], members, brokers = [], time}}) {
+  const threads = all.filter(thread => !hasLeft(thread, members));
   if (threads.length === 0) {
     return null;
   }

@@ -16,7 +16,7 @@ function TaskTime({task, now}) {
   const date = isToday ? '' : day(task.streamTime, now) + ', ';
   return html`
     <li>
-      <span>Task <${Name} of=${task.task} /></span>
+      <span>${/_\d+$/.test(task.task) ? 'Task' : 'Partition'} <${Name} of=${task.task} /></span>
       ${task.state !== 'current' && html`<span class="chip ${task.state === 'ahead' ? 'critical' : ''}">${remark(task, now)}</span>`}
       <time class="number" datetime=${task.streamTime}>${date}${clock(task.streamTime, true)}</time>
     </li>`;

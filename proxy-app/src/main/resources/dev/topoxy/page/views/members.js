@@ -50,6 +50,9 @@ function headline(instances, {kind, partial, instances: {seen, total}}) {
   if (total > seen) {
     const counted = `${seen} of ${total} ${kind === 'consumer' ? 'consumers' : 'instances'} seen`;
     const silent = instances.some(({threads}) => threads.every(({memberState}) => memberState === 'silent'));
+    if (silent && seen === 0 && !partial) {
+      return total === 1 ? `The only ${kind === 'consumer' ? 'consumer' : 'instance'} is silent.` : `${counted}. All are silent.`;
+    }
     return !silent ? `${counted} here. The others use other proxies, or none.`
       : `${counted}. ${total - seen === 1 ? 'The other is' : 'The others are'} silent${partial ? ', or use other proxies' : ''}.`;
   }

@@ -9,7 +9,7 @@ import java.util.stream.Stream;
  * One rebalance of a group: a change of its members or of their tasks, with its cause and the times in which tasks were
  * not processed.
  *
- * <p>The longest interruption is unknown if no task has moved to a member at this proxy within a minute.
+ * <p>The longest interruption is unknown if the tasks may have moved to members that this proxy does not see.
  *
  * @param number number of the rebalance; later ones have higher numbers
  * @param time time when this proxy noticed the change

@@ -264,6 +264,9 @@ public final class Diagnostician {
         application.restores().tasks().forEach(task -> restoring.put(task, Reason.RESTORING));
         application.restores().stuckTasks().forEach(task -> restoring.put(task, Reason.STUCK));
         fleet.groups().restoring(name, restoring);
+        if (Diagnosis.runsNowhere(application)) {
+            fleet.groups().runsNowhere(name);
+        }
 
         Optional<String> shortage = snapshots.shortage(name);
         Verdict verdict = new Verdict(

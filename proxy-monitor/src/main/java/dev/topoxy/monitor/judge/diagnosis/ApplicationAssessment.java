@@ -90,6 +90,13 @@ final class ApplicationAssessment {
         };
     }
 
+    /** Returns whether all instances have ended, however recently, or their group coordinator is out of reach. */
+    boolean runsNowhere() {
+        return !runs()
+                && application.observed().isComplete()
+                && (hasEnded() || brokerWait().isPresent());
+    }
+
     /** Returns false if waiting records are acceptable, because no consumer is meant to read them now. */
     boolean expectsReader() {
         // A gap in the observations may hide the end of a group that was only meant to be temporary.

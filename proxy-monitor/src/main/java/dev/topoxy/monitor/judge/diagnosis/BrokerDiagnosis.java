@@ -119,10 +119,11 @@ record BrokerDiagnosis(Application application, boolean suffers) {
 
     /**
      * Returns whether a broker has been unreachable for long enough to report it. The cluster needs some seconds to
-     * notice a crash, and the restart of a broker takes even longer.
+     * notice a crash, and the restart of a broker takes even longer. But the wait is short if all members are silent
+     * for lack of their coordinator, which a normal restart moves to another broker.
      */
     private boolean hasLasted(Outage outage) {
-        if (suffers) {
+        if (suffers || ApplicationState.of(application) == ApplicationState.CUT_OFF) {
             return DiagnosisTimeouts.TRANSIENT.hasPassed(outage.since(), outage.last());
         }
         // The failed connection attempts may come from another client, so check whether the broker responds to this

@@ -132,6 +132,11 @@ public final class Diagnosis {
                         && ApplicationState.of(application) == ApplicationState.RUNNING);
     }
 
+    /** Returns whether there is evidence that no instance processes records, not even one that uses no proxy. */
+    public static boolean runsNowhere(Application application) {
+        return new ApplicationAssessment(application).runsNowhere();
+    }
+
     /** Returns whether there is evidence that all instances have been down for about a minute. */
     public static boolean isStopped(Application application) {
         return new ApplicationAssessment(application).isStopped();

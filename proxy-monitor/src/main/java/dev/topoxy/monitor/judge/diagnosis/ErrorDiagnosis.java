@@ -43,6 +43,7 @@ record ErrorDiagnosis(Application application, GroupErrors errors) {
                 && application.observed().isComplete()) {
             found.addAll(PartitionCountDiagnosis.of(application));
         }
+        found.replaceAll(diagnosis::withRestart);
         diagnosis.throttling().forEach(problem -> addIfNew(found, problem));
         return found;
     }
@@ -57,6 +58,14 @@ record ErrorDiagnosis(Application application, GroupErrors errors) {
             new ErrorDiagnosis(application).outages().forEach(problem -> addIfNew(all, problem));
         }
         return all;
+    }
+
+    /** Only a new attempt shows that the cause of an error is gone, and a stopped application makes none. */
+    private Problem withRestart(Problem problem) {
+        return problem.kind().isExternal() || ApplicationState.of(application) != ApplicationState.STOPPED
+                ? problem
+                : problem.adding(FindingText.EMPTY.nextStep(
+                        "Once that is done, start the application. This problem stays until it runs again."));
     }
 
     private static void addIfNew(List<Problem> found, Problem problem) {

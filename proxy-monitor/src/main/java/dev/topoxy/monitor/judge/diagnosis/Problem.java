@@ -361,6 +361,24 @@ public record Problem(
         return withCommands(command);
     }
 
+    /** Returns this problem with its evidence, but without its advice and its command, which have been followed. */
+    public Problem withoutAdvice() {
+        FindingText rest = FindingText.of(evidence());
+        return new Problem(
+                kind,
+                subject,
+                title,
+                laterTitle,
+                rest.whole(),
+                Optional.of(rest.brief()),
+                cause,
+                since,
+                location,
+                Optional.empty(),
+                affects,
+                mentions);
+    }
+
     /** Returns this problem with more sentences at the end of its text. */
     public Problem adding(FindingText more) {
         return new Problem(

@@ -123,12 +123,12 @@ record ProblemHistory(List<Entry> entries, List<Entry> past, DeclaredLimits decl
      * Returns the history after another diagnosis.
      *
      * @param mayGoOn selects the problems that stay open although no rule has found them
-     * @param earliest the earliest start of a problem that has not been reported yet
+     * @param earliest returns the earliest start of a problem that has not been reported yet
      */
     ProblemHistory after(
             List<Problem> found,
             Predicate<Entry> mayGoOn,
-            Instant earliest,
+            Function<Problem, Instant> earliest,
             DeclaredLimits declaredLimits,
             Instant now) {
         List<Entry> next = new ArrayList<>();
@@ -137,7 +137,7 @@ record ProblemHistory(List<Entry> entries, List<Entry> past, DeclaredLimits decl
             Entry entry = known.map(each -> each.again(problem, now))
                     .orElseGet(() -> new Entry(problem, problem, now, now, now, isRelapse(problem, now), Origin.NEW));
             if (!isPastEvent(problem)) {
-                next.add(known.filter(Entry::hasLasted).isPresent() ? entry : entry.notBefore(earliest));
+                next.add(known.filter(Entry::hasLasted).isPresent() ? entry : entry.notBefore(earliest.apply(problem)));
             }
         }
         List<Entry> ended = new ArrayList<>(past);

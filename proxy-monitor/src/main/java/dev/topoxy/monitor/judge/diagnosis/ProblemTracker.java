@@ -51,6 +51,12 @@ public final class ProblemTracker {
     /** When each application last had a definite status: healthy, or with problems. */
     private final BoundedMap<String, Instant> lastVerdicts;
 
+    /**
+     * For each application that has problems and no longer runs, its last such time before that. A stop is reported a
+     * minute late, and the problems that were shown meanwhile do not contradict it.
+     */
+    private final BoundedMap<String, Instant> lastVerdictsBeforeStop;
+
     /** For each application that still has problems in its history, the time since which it has been working again. */
     private final BoundedMap<String, Instant> workingSince;
 
@@ -61,6 +67,7 @@ public final class ProblemTracker {
     public ProblemTracker(String cluster, HeapShare share, LongSupplier nanoTime) {
         histories = BoundedMap.firstCome(share, RetentionPeriods.RECENT, nanoTime);
         lastVerdicts = BoundedMap.firstCome(share, RetentionPeriods.RECENT, nanoTime);
+        lastVerdictsBeforeStop = BoundedMap.firstCome(share, RetentionPeriods.RECENT, nanoTime);
         workingSince = BoundedMap.firstCome(share, RetentionPeriods.RECENT, nanoTime);
         this.nanoTime = nanoTime;
         startNanos = nanoTime.getAsLong();
@@ -144,12 +151,13 @@ public final class ProblemTracker {
                 entry -> isStillBehind(entry, application, found)
                         || ((lacksObservations(entry, application) || lacksData(entry, application, hasLostData))
                                 && !isRefuted(entry, application, found, isDeleted)),
-                earliestStart(application),
+                problem -> earliestStart(problem, application),
                 application.declaredLimits(),
                 application.time());
-        if (!before.reported().isEmpty() || !after.reported().isEmpty() || Diagnosis.isWorking(application)) {
-            lastVerdicts.put(name, application.time());
-        }
+        noteVerdict(
+                application,
+                Stream.concat(before.reported().stream(), after.reported().stream())
+                        .toList());
         List<ProblemEvent> changes = after.changesSince(
                 before,
                 name,
@@ -348,11 +356,27 @@ public final class ProblemTracker {
      * Returns the earliest start of a new problem, which is the first diagnosis after the application last had a
      * definite status. An earlier start would contradict the status that was shown.
      */
-    private Instant earliestStart(Application application) {
-        Instant verdict = lastVerdicts.get(application.name());
-        return verdict == null
-                ? Instant.EPOCH
-                : Collections.min(List.of(verdict.plus(Application.INTERVAL), application.time()));
+    private Instant earliestStart(Problem problem, Application application) {
+        String name = application.name();
+        return lastVerdictsBeforeStop
+                .find(name)
+                .filter(any -> problem.kind() == Kind.STOPPED)
+                .or(() -> lastVerdicts.find(name))
+                .map(verdict -> Collections.min(List.of(verdict.plus(Application.INTERVAL), application.time())))
+                .orElse(Instant.EPOCH);
+    }
+
+    private void noteVerdict(Application application, List<Problem> shown) {
+        String name = application.name();
+        boolean isWorking = Diagnosis.isWorking(application);
+        if (isWorking || application.hasLiveReaders() || shown.stream().anyMatch(each -> each.kind() == Kind.STOPPED)) {
+            lastVerdictsBeforeStop.remove(name);
+        } else if (!shown.isEmpty() && lastVerdictsBeforeStop.get(name) == null) {
+            lastVerdictsBeforeStop.put(name, lastVerdicts.find(name).orElse(Instant.EPOCH));
+        }
+        if (isWorking || !shown.isEmpty()) {
+            lastVerdicts.put(name, application.time());
+        }
     }
 
     private ProblemHistory history(String application) {

@@ -52,7 +52,7 @@ final class StreamTimeDiagnosis {
             Application application, PartitionPosition partition, TaskTime task, List<PartitionPosition> all) {
         Jump jump = partition.time().jump().orElseThrow();
         String lead = HumanReadable.duration(jump.lead(application.time()));
-        String title = "The stream time of task " + task.task() + " is " + lead + " in the future";
+        String title = "The stream time of " + TaskTime.label(task.task()) + " is " + lead + " in the future";
         FindingText text = FindingText.of(
                         "A record with a future timestamp is " + place(jump) + " in partition " + partition.partition()
                                 + " of " + partition.topic() + LagDiagnosis.others(all)

@@ -49,7 +49,10 @@ final class BrokerAnswerCache<V> {
      */
     private static final Duration EXPIRY = Duration.ofHours(1);
 
-    private record Entry<V>(BrokerAnswer<V> fact, long askedAt) {}
+    /** The last change of an answer: what it was before, and when the change was noticed. */
+    private record Change<V>(V before, Instant noticedAt) {}
+
+    private record Entry<V>(BrokerAnswer<V> fact, long askedAt, Optional<Change<V>> change) {}
 
     private final String subject;
     private final String right;
@@ -58,6 +61,7 @@ final class BrokerAnswerCache<V> {
     private final ModelClock clock;
     private final BoundedMap<String, Entry<V>> entries;
     private long renewedAt;
+    private boolean keepsChanges;
 
     /**
      * Creates an empty cache.
@@ -73,6 +77,19 @@ final class BrokerAnswerCache<V> {
         this.clock = clock;
         entries = new BoundedMap<>(share, EXPIRY, clock::nanoTime);
         renewedAt = clock.nanoTime() - BETWEEN_RENEWALS.toNanos();
+    }
+
+    /** Makes this cache keep the answer before the last change, for {@link #replacedAfter}. */
+    void keepChanges() {
+        keepsChanges = true;
+    }
+
+    /** Returns the previous answer for a key, if a change was noticed after the given time. */
+    Optional<V> replacedAfter(String key, Instant time) {
+        return Optional.ofNullable(entries.get(key))
+                .flatMap(Entry::change)
+                .filter(change -> change.noticedAt.isAfter(time))
+                .map(Change::before);
     }
 
     BrokerAnswer<V> get(String key) {
@@ -128,9 +145,8 @@ final class BrokerAnswerCache<V> {
         }
         if (!due.isEmpty()) {
             Answers<String, V> answers = ask.apply(due);
-            answers.values()
-                    .forEach((key, value) -> entries.tryPut(key, new Entry<>(new BrokerAnswer.Known<>(value), now)));
-            answers.errors().forEach((key, error) -> entries.tryPut(key, new Entry<>(failed(key, error), now)));
+            answers.values().forEach((key, value) -> put(key, new BrokerAnswer.Known<>(value), now));
+            answers.errors().forEach((key, error) -> put(key, failed(key, error), now));
         }
     }
 
@@ -143,8 +159,16 @@ final class BrokerAnswerCache<V> {
 
     /** Caches answers from another source, as if the brokers had just returned them. */
     void learn(Map<String, V> answers) {
-        answers.forEach(
-                (key, value) -> entries.tryPut(key, new Entry<>(new BrokerAnswer.Known<>(value), clock.nanoTime())));
+        answers.forEach((key, value) -> put(key, new BrokerAnswer.Known<>(value), clock.nanoTime()));
+    }
+
+    private void put(String key, BrokerAnswer<V> fact, long askedAt) {
+        Optional<Entry<V>> last = Optional.ofNullable(entries.get(key));
+        Optional<Change<V>> change = last.filter(entry -> keepsChanges && !entry.fact.equals(fact))
+                .flatMap(entry -> entry.fact.value())
+                .map(before -> new Change<>(before, clock.instant()))
+                .or(() -> last.flatMap(Entry::change));
+        entries.tryPut(key, new Entry<>(fact, askedAt, change));
     }
 
     private Duration lifetime(BrokerAnswer<V> fact, Duration validFor) {

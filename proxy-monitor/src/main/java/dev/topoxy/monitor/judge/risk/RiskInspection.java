@@ -3,6 +3,7 @@ package dev.topoxy.monitor.judge.risk;
 import dev.topoxy.filters.group.GroupKind;
 import dev.topoxy.filters.group.Protocol;
 import dev.topoxy.filters.support.LegalTopicNames;
+import dev.topoxy.monitor.judge.diagnosis.Diagnosis;
 import dev.topoxy.monitor.judge.risk.Risk.Kind;
 import dev.topoxy.monitor.model.application.Application;
 import dev.topoxy.monitor.model.topic.ApplicationTopics;
@@ -122,7 +123,7 @@ final class RiskInspection {
      */
     boolean canAskForTopology() {
         return hasStreamsProtocol()
-                && (application.hasActiveTasks()
+                && ((application.hasActiveTasks() && !Diagnosis.isStopped(application))
                         || application.discovered().stream()
                                 .anyMatch(group -> group.topology().isPresent()));
     }

@@ -6,6 +6,7 @@ import dev.topoxy.monitor.judge.diagnosis.ShellCommand;
 import dev.topoxy.monitor.model.application.Application;
 import dev.topoxy.monitor.observe.query.LogSettings;
 import dev.topoxy.monitor.observe.traffic.Failure;
+import java.util.Comparator;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -20,19 +21,40 @@ final class SizeLimits {
 
     /** Returns the topics whose limit an application has lately exceeded. */
     static Stream<String> exceededBy(Application application) {
+        return rejections(application).map(Failure::topic);
+    }
+
+    private static Stream<Failure> rejections(Application application) {
         return application.errors().failures().stream()
                 .filter(failure -> failure.error().equals("MESSAGE_TOO_LARGE")
-                        && !failure.topic().isEmpty())
-                .map(Failure::topic);
+                        && !failure.topic().isEmpty());
     }
 
     static Problem addTo(Problem problem, Application application, BrokerAnswers facts) {
-        return problem.topic()
-                .filter(topic -> problem.kind() == Problem.Kind.RECORD_TOO_LARGE
-                        && exceededBy(application).anyMatch(topic::equals))
-                .map(topic ->
-                        withLimit(problem, topic, facts.settings(topic).value().flatMap(LogSettings::maxBatchBytes)))
+        return rejections(application)
+                .filter(failure -> problem.kind() == Problem.Kind.RECORD_TOO_LARGE
+                        && problem.topic().equals(Optional.of(failure.topic())))
+                .max(Comparator.comparing(Failure::last))
+                .map(failure -> addTo(problem, failure, facts))
                 .orElse(problem);
+    }
+
+    private static Problem addTo(Problem problem, Failure rejection, BrokerAnswers facts) {
+        String topic = rejection.topic();
+        Optional<Integer> limit = facts.settings(topic).value().flatMap(LogSettings::maxBatchBytes);
+        return facts.settingsReplacedAfter(topic, rejection.last())
+                .flatMap(LogSettings::maxBatchBytes)
+                .flatMap(before -> limit.filter(now -> now > before).map(now -> withRaisedLimit(problem, before, now)))
+                .orElseGet(() -> withLimit(problem, topic, limit));
+    }
+
+    private static Problem withRaisedLimit(Problem problem, int before, int now) {
+        return problem.withoutAdvice()
+                .adding(
+                        FindingText.of(String.format(
+                                        Locale.ROOT, "The limit has been raised from %,d to %,d bytes.", before, now))
+                                .nextStep(
+                                        "Start the application if it has stopped. This problem ends once it runs without the error."));
     }
 
     private static Problem withLimit(Problem problem, String topic, Optional<Integer> limit) {

@@ -3,6 +3,7 @@ package dev.topoxy.monitor.model.application;
 import dev.topoxy.monitor.model.offset.GroupOffsets;
 import dev.topoxy.monitor.observe.offset.ObservedOffsets;
 import dev.topoxy.monitor.observe.telemetry.ApplicationMetrics.Direction;
+import dev.topoxy.monitor.observe.telemetry.ApplicationMetrics.Flow;
 import dev.topoxy.monitor.observe.telemetry.ApplicationMetrics.Lag;
 import java.util.OptionalDouble;
 import java.util.OptionalLong;
@@ -58,12 +59,16 @@ public final class LagAndRates {
     /** Returns the records per second that the application reads or writes. */
     public OptionalDouble rate(Direction direction) {
         OptionalDouble exact = exactRate(direction);
-        return exact.isPresent() ? exact : direction == Direction.CONSUMED ? reportedRate(direction) : growth();
+        if (exact.isPresent()) {
+            return exact;
+        }
+        OptionalDouble growth = direction == Direction.PRODUCED ? growth() : OptionalDouble.empty();
+        return growth.isPresent() ? growth : reportedRate(direction);
     }
 
     /**
      * Returns whether a rate is an estimate. That is the case if an input rate only comes from the clients' metrics, or
-     * an output rate only from the growth of the output topics.
+     * an output rate from the growth of the output topics or from only some of the sinks.
      */
     public boolean isRateEstimated(Direction direction) {
         return exactRate(direction).isEmpty() && rate(direction).isPresent();
@@ -76,13 +81,20 @@ public final class LagAndRates {
         // Only the application writes to its internal topics, so their growth is its write rate. The growth is averaged
         // in the same way as the read rate, so the two rates can be compared.
         boolean isInternal = offsets.partitions().stream().allMatch(each -> application.isInternal(each.topic()));
-        return isInternal && offsets.arrivingPerSecond().isPresent()
-                ? offsets.arrivingPerSecond()
-                : reportedRate(direction);
+        if (isInternal && offsets.arrivingPerSecond().isPresent()) {
+            return offsets.arrivingPerSecond();
+        }
+        boolean lacksSink = application.metrics().flows().stream()
+                .anyMatch(flow -> isSelected(flow, direction) && flow.records().isEmpty());
+        return lacksSink ? OptionalDouble.empty() : reportedRate(direction);
     }
 
     private OptionalDouble reportedRate(Direction direction) {
-        return application.rate(flow -> flow.direction() == direction && topics.test(flow.topic()));
+        return application.rate(flow -> isSelected(flow, direction));
+    }
+
+    private boolean isSelected(Flow flow, Direction direction) {
+        return flow.direction() == direction && topics.test(flow.topic());
     }
 
     private OptionalDouble growth() {

@@ -45,6 +45,15 @@ public record TaskTime(String task, List<TopicPartition> partitions, Instant tim
         CURRENT
     }
 
+    /** Returns "task 0_1" for a {@link #task} that is a task id, and "partition orders-1" for any other. */
+    public static String label(String task) {
+        return (isTaskId(task) ? "task " : "partition ") + task;
+    }
+
+    private static boolean isTaskId(String task) {
+        return task.lastIndexOf('_') > task.lastIndexOf('-');
+    }
+
     /** Returns the tasks of an application whose time is known, sorted. */
     public static List<TaskTime> all(Application application) {
         Set<TopicPartition> read = application.offsets().partitions().stream()
@@ -146,8 +155,9 @@ public record TaskTime(String task, List<TopicPartition> partitions, Instant tim
     }
 
     private static String subject(List<TaskTime> tasks) {
-        return "The stream time of " + (tasks.size() == 1 ? "task " : "tasks ")
-                + HumanReadable.names(tasks.stream().map(TaskTime::task).toList());
+        List<String> names = tasks.stream().map(TaskTime::task).toList();
+        String noun = names.stream().allMatch(TaskTime::isTaskId) ? "task" : "partition";
+        return "The stream time of " + noun + (names.size() == 1 ? " " : "s ") + HumanReadable.names(names);
     }
 
     /** Returns whether the metrics or the topics of an application show that it has a state store. */

@@ -70,6 +70,10 @@ public final class GroupMembers {
     private transient volatile Lateness lateness = Lateness.WITHOUT_STALL;
 
     private Optional<Instant> nextProbe = Optional.empty();
+
+    /** When it was last known that no member runs anywhere. Tasks that wait then have not moved to another proxy. */
+    private Instant idleAt = Instant.EPOCH;
+
     private int generation;
     private long requests;
     private long lastSweepMillis;
@@ -317,6 +321,11 @@ public final class GroupMembers {
         rebalances.restoring(tasks, now);
     }
 
+    /** Records that no member runs, here or elsewhere, so that the tasks without a member stay interrupted. */
+    synchronized void runsNowhere(Instant now) {
+        idleAt = now;
+    }
+
     /**
      * Shifts all times after a jump of the clock, so that the time since each member's last heartbeat stays the same.
      */
@@ -352,8 +361,10 @@ public final class GroupMembers {
         lastSweepMillis = now.toEpochMilli();
         pending.removeExpired(now);
         table.matching(tracked -> tracked.session().isExpired(now)).forEach(assignments::expired);
-        if (table.matching(tracked -> tracked.session().isWaiting()).isEmpty()) {
-            rebalances.forgetWaiting(now.minus(Member.ASSUMED_SESSION_TIMEOUT));
+        Instant movedBefore = now.minus(Member.ASSUMED_SESSION_TIMEOUT);
+        if (idleAt.isBefore(movedBefore)
+                && table.matching(tracked -> tracked.session().isWaiting()).isEmpty()) {
+            rebalances.forgetWaiting(movedBefore);
         }
     }
 

@@ -238,6 +238,11 @@ public final class GroupRegistry implements ObservingFeature {
         members(groupId).ifPresent(members -> members.restoring(tasks, now()));
     }
 
+    /** Records that no member of a group runs, here or elsewhere. */
+    public void runsNowhere(String groupId) {
+        members(groupId).ifPresent(members -> members.runsNowhere(now()));
+    }
+
     /** Removes a group of any protocol until its next heartbeat. */
     public void remove(String groupId) {
         memberships.remove(groupId);

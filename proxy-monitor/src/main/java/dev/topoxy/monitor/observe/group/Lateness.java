@@ -17,7 +17,7 @@ import java.time.Instant;
 public record Lateness(Instant stalledAt, Instant resumedAt) {
 
     /** A proxy that does not stall reads a response within this time, also on a busy machine. */
-    static final Duration USUAL = Duration.ofSeconds(5);
+    public static final Duration USUAL = Duration.ofSeconds(5);
 
     public static final Lateness WITHOUT_STALL = new Lateness(Instant.EPOCH, Instant.EPOCH);
 

@@ -2,6 +2,7 @@ package dev.topoxy.monitor.observe.telemetry;
 
 import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.filters.support.ModelClock;
+import dev.topoxy.monitor.observe.group.Lateness;
 import dev.topoxy.monitor.observe.telemetry.ApplicationMetrics.Total;
 import java.time.Duration;
 import java.time.Instant;
@@ -52,6 +53,13 @@ final class GroupMetrics {
     /** Time of the last push to this proxy. */
     private long receivedNanos;
 
+    /**
+     * Last time at which a member has reported again after its report had expired, as after an outage of the brokers or
+     * a pause of the proxy. An average over that silence does not describe the present, and the first reports after it
+     * may have waited. So they only continue the totals.
+     */
+    private long resumedNanos;
+
     /** Last time at which another proxy has sent reports. */
     private long sharedNanos;
 
@@ -77,6 +85,7 @@ final class GroupMetrics {
         createdNanos = clock.nanoTime();
         sampledNanos = createdNanos;
         receivedNanos = longAgo();
+        resumedNanos = longAgo();
         sharedNanos = longAgo();
         droppedSharedNanos = longAgo();
         droppedAnyNanos = longAgo();
@@ -94,17 +103,26 @@ final class GroupMetrics {
             return true;
         }
         receivedNanos = pushedNanos;
+        MemberMetrics previous = members.get(memberId);
+        if (previous != null && nanosCovered(sent, previous, pushedNanos) > expiryNanos) {
+            resumedNanos = pushedNanos;
+        }
+        boolean followsSilence = pushedNanos - resumedNanos < Lateness.USUAL.toNanos();
         if (sent.periodNanos() > 0) {
             expectReportsEvery(sent.periodNanos());
         }
-        MemberMetrics previous = members.get(memberId);
         PushedMetrics pushed = sent.addedTo(
                 series -> previous == null ? 0 : previous.value(series).orElse(0));
         pushed.values().forEach((series, total) -> {
             double firstIncrease = isNew(pushed) ? total : 0;
             totals.add(series, previous == null ? firstIncrease : previous.increaseUntil(series, total), pushedNanos);
         });
-        return members.tryPut(memberId, MemberMetrics.of(clientId, pushed, previous, isNew(pushed), pushedNanos));
+        return members.tryPut(
+                memberId, MemberMetrics.of(clientId, pushed, previous, isNew(pushed), followsSilence, pushedNanos));
+    }
+
+    private static long nanosCovered(PushedMetrics sent, MemberMetrics previous, long pushedNanos) {
+        return sent.periodNanos() > 0 ? sent.periodNanos() : pushedNanos - previous.reportedNanos();
     }
 
     /**

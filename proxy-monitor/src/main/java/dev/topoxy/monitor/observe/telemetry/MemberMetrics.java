@@ -54,9 +54,15 @@ public record MemberMetrics(
      *
      * @param previous state before the push, or null if the member was unknown
      * @param isNew whether an unknown member has just started, so that all its drops are recent
+     * @param followsSilence whether the reports have just resumed, so that no rate can be calculated yet
      */
     static MemberMetrics of(
-            String clientId, PushedMetrics pushed, @Nullable MemberMetrics previous, boolean isNew, long now) {
+            String clientId,
+            PushedMetrics pushed,
+            @Nullable MemberMetrics previous,
+            boolean isNew,
+            boolean followsSilence,
+            long now) {
         Map<SeriesKey, Series> series = new LinkedHashMap<>();
         Map<SeriesKey, RecentDrops> drops = new HashMap<>();
         Map<SeriesKey, RecentTotals> produced = new HashMap<>();
@@ -70,6 +76,8 @@ public record MemberMetrics(
                 if (rate > 0) {
                     drops.put(key, recent);
                 }
+            } else if (followsSilence) {
+                rate = Double.NaN;
             } else if (key.metric().direction().isPresent() && pushed.periodNanos() > 0) {
                 // The previous push may have gone to another proxy.
                 double increase = previous == null ? value : previous.increaseUntil(key, value);

@@ -457,21 +457,23 @@ class DiagnosisTest {
         List<Problem> found = List.of(Problem.of(Kind.UNEVEN_TASKS, "", "Uneven", "", NOW));
         ProblemHistory history = ProblemHistory.NONE;
         for (int seconds = 0; seconds < 600; seconds += 10) {
-            history =
-                    history.after(found, entry -> false, Instant.EPOCH, DeclaredLimits.NONE, NOW.plusSeconds(seconds));
+            history = history.after(
+                    found, entry -> false, any -> Instant.EPOCH, DeclaredLimits.NONE, NOW.plusSeconds(seconds));
             assertThat(history.reported()).isEmpty();
         }
-        history = history.after(found, entry -> false, Instant.EPOCH, DeclaredLimits.NONE, NOW.plusSeconds(600));
+        history = history.after(found, entry -> false, any -> Instant.EPOCH, DeclaredLimits.NONE, NOW.plusSeconds(600));
         assertThat(history.reported()).hasSize(1);
         assertThat(history.reported().get(0).since()).isEqualTo(NOW);
-        history = history.after(List.of(), entry -> false, Instant.EPOCH, DeclaredLimits.NONE, NOW.plusSeconds(605));
+        history = history.after(
+                List.of(), entry -> false, any -> Instant.EPOCH, DeclaredLimits.NONE, NOW.plusSeconds(605));
         assertThat(history.reported()).hasSize(1);
-        history = history.after(List.of(), entry -> false, Instant.EPOCH, DeclaredLimits.NONE, NOW.plusSeconds(610));
+        history = history.after(
+                List.of(), entry -> false, any -> Instant.EPOCH, DeclaredLimits.NONE, NOW.plusSeconds(610));
         assertThat(history.entries()).isEmpty();
 
         ProblemHistory peak = ProblemHistory.NONE
-                .after(found, entry -> false, Instant.EPOCH, DeclaredLimits.NONE, NOW)
-                .after(List.of(), entry -> false, Instant.EPOCH, DeclaredLimits.NONE, NOW.plusSeconds(10));
+                .after(found, entry -> false, any -> Instant.EPOCH, DeclaredLimits.NONE, NOW)
+                .after(List.of(), entry -> false, any -> Instant.EPOCH, DeclaredLimits.NONE, NOW.plusSeconds(10));
         assertThat(peak.entries()).isEmpty();
     }
 
@@ -494,7 +496,7 @@ class DiagnosisTest {
         metrics.drop("0_2", 2_000, 2_000);
 
         ProblemHistory history = ProblemHistory.NONE.after(
-                MetricsDiagnosis.of(shop()), entry -> false, Instant.EPOCH, DeclaredLimits.NONE, NOW);
+                MetricsDiagnosis.of(shop()), entry -> false, any -> Instant.EPOCH, DeclaredLimits.NONE, NOW);
 
         assertThat(history.reported()).extracting(Problem::kind).containsExactly(Kind.RECORDS_DROPPED);
     }

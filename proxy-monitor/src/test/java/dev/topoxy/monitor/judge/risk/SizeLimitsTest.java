@@ -10,6 +10,8 @@ import dev.topoxy.monitor.observe.traffic.Failure;
 import dev.topoxy.monitor.observe.traffic.GroupErrors;
 import dev.topoxy.monitor.observe.traffic.Operation;
 import dev.topoxy.monitor.observe.traffic.Transactions;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -18,9 +20,13 @@ import org.junit.jupiter.api.Test;
 class SizeLimitsTest extends RiskFixture {
 
     private Problem tooLarge() {
+        return tooLarge(NOW);
+    }
+
+    private Problem tooLarge(Instant last) {
         var target = new Failure.Target(Operation.WRITE, "invoices", OptionalInt.of(0), "", true);
         var source = new Failure.Source(ClientRole.PRODUCER, "", "shop-0", "10.0.0.1");
-        Failure failure = new Failure(target, "MESSAGE_TOO_LARGE", "", source, NOW, NOW, NOW, 5, true);
+        Failure failure = new Failure(target, "MESSAGE_TOO_LARGE", "", source, last, last, last, 5, true);
         Application shop = Application.builder("shop", NOW)
                 .errors(new GroupErrors(
                         List.of(failure),
@@ -43,6 +49,24 @@ class SizeLimitsTest extends RiskFixture {
 
         assertThat(problem.evidence()).contains("32,768 bytes");
         assertThat(problem.command().orElseThrow()).endsWith("invoices --add-config max.message.bytes=1048588");
+    }
+
+    @Test
+    void a_limit_that_was_raised_after_the_last_error_is_not_asked_for_again() {
+        Instant lastError = NOW.minusSeconds(1);
+        brokers.configs.put("invoices", config("max.message.bytes=32768"));
+        tooLarge(lastError);
+        brokers.configs.put("invoices", config("max.message.bytes=1048588"));
+        time.advance(Duration.ofMinutes(1).toMillis());
+
+        Problem problem = tooLarge(lastError);
+        assertThat(problem.evidence()).contains("raised from 32,768 to 1,048,588 bytes");
+        assertThat(problem.text()).contains("Start the application").doesNotContain("Raise");
+        assertThat(problem.command()).isEmpty();
+
+        assertThat(tooLarge(NOW.plusSeconds(1)).nextStep())
+                .as("after another error")
+                .contains("Raise");
     }
 
     @Test

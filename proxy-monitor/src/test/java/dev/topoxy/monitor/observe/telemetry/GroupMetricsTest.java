@@ -107,7 +107,20 @@ class GroupMetricsTest {
         assertThat(group.totals())
                 .singleElement()
                 .satisfies(total -> assertThat(total.records()).isEqualTo(3_600));
-        assertThat(flow().records().orElseThrow()).isCloseTo(10, within(0.001));
+    }
+
+    @Test
+    void no_rate_includes_a_time_without_reports_or_starts_with_a_report_that_has_waited() {
+        report("a", consumed("orders", "0_0", 1_000));
+        now += Duration.ofMinutes(6).toNanos();
+        report("a", consumed("orders", "0_0", 1_100));
+        assertThat(flow().records()).isEmpty();
+        report("a", consumed("orders", "0_0", 4_600));
+        assertThat(flow().records()).isEmpty();
+
+        now += 10 * SECOND;
+        report("a", consumed("orders", "0_0", 5_100));
+        assertThat(flow().records().orElseThrow()).isCloseTo(50, within(0.001));
     }
 
     @Test
