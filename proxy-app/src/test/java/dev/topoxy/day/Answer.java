@@ -18,13 +18,14 @@ record Answer(Instant at, JsonNode list) {
     }
 
     static boolean isAlarm(JsonNode problem) {
-        return List.of("critical", "warning").contains(problem.path("severity").asText())
+        return List.of("critical", "warning")
+                        .contains(problem.required("severity").asText())
                 && !Trouble.OF_BUSY_MACHINE.contains(problem.path("kind").asText());
     }
 
     /** Returns the kinds of an application's critical problems and warnings, without those of a busy machine. */
     static List<String> alarms(JsonNode application) {
-        return items(application.path("problems")).stream()
+        return items(application.required("problems")).stream()
                 .filter(Answer::isAlarm)
                 .map(problem -> problem.path("kind").asText())
                 .toList();

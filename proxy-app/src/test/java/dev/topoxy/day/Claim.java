@@ -90,6 +90,27 @@ record Claim(String name, Check check) {
         }
     });
 
+    /** The chart has a line. The laws check its last point, from the first request on. */
+    static final Claim CHART = new Claim(
+            "a line in the chart",
+            (view, facts, after) ->
+                    assertThat(ChartPoint.lastSampleOf(view.chart(facts))).isPresent());
+
+    /** For an application that runs: if the timeline says that it has disappeared in a period, it has come back since. */
+    static Claim returnAfter(Period outage) {
+        return new Claim("the return", (view, facts, after) -> {
+            List<JsonNode> entries = Answer.items(view.explain(facts).at("/timeline/events"));
+            entries.stream()
+                    .filter(entry -> entry.required("type").asText().equals("timed_out"))
+                    .map(entry -> Answer.time(entry.required("last")))
+                    .filter(outage.from()::isBefore)
+                    .forEach(gone -> assertThat(entries)
+                            .withFailMessage("no return after %s in %s", gone, entries)
+                            .anyMatch(entry -> entry.required("title").asText().contains("came back")
+                                    && !Answer.time(entry.required("last")).isBefore(gone)));
+        });
+    }
+
     /** For the time when no more records arrive. */
     static Claim exactLag(TrueOffsets offsets) {
         return new Claim(
@@ -141,11 +162,12 @@ record Claim(String name, Check check) {
         if (!facts.isDead()) {
             assertThat(shown.path("protocol").asText()).isEqualTo(current.protocol());
         }
-        Set<String> history = new TreeSet<>();
-        facts.runs().forEach(run -> history.add((run.isReturn() ? "returned " : "deployed ") + run.number()));
-        if (facts.faults().stream().anyMatch(fault -> fault.trouble() == Trouble.REFUSED_VERSION)) {
-            history.add("rejected ");
-        }
+        Set<String> ran = new TreeSet<>();
+        facts.runs().forEach(run -> ran.add((run.isReturn() ? "returned " : "deployed ") + run.number()));
+        List<String> history = new ArrayList<>(ran);
+        facts.faults().stream()
+                .filter(fault -> fault.trouble() == Trouble.REFUSED_VERSION)
+                .forEach(refusal -> history.add("rejected "));
         assertThat(Answer.items(
                         view.command("versions", "--group=" + facts.name()).path("versions")))
                 .map(entry -> entry.path("event").asText() + " "
@@ -201,7 +223,7 @@ record Claim(String name, Check check) {
                         .withFailMessage(
                                 "no %s %s at %s in %s",
                                 event.type(), event.words(), event.period().from(), entries)
-                        .anyMatch(entry -> Laws.isSame(entry, event)));
+                        .anyMatch(entry -> EventLaws.isSame(entry, event)));
         for (Fault fault : facts.faults()) {
             List<String> names = fault.trouble().names();
             List<String> states = entries.stream()

@@ -10,9 +10,11 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
@@ -108,7 +110,7 @@ final class Day {
                         .toList());
         // If a producer's first batch arrives before the log exists, it can be retried out of order for two minutes.
         NewTopics.awaitLogs(admin, topics, TrueOffsets.PARTITIONS);
-        Facts facts = new Facts(name, inputs, view(gateway));
+        Facts facts = new Facts(name, inputs, gateway);
         applications.add(facts);
         feed.add(inputs);
         return facts;
@@ -116,7 +118,10 @@ final class Day {
 
     /** Adds a Streams application that does not run yet. */
     Instances add(String name, View.Role gateway) {
-        return closedAtEnd(new Instances(add(name, List.of(Pipeline.input(name)), gateway), offsets));
+        return closedAtEnd(new Instances(
+                add(name, List.of(Pipeline.input(name)), gateway),
+                view(gateway).process().bootstrap(),
+                offsets));
     }
 
     <T extends AutoCloseable> T closedAtEnd(T client) {
@@ -184,15 +189,27 @@ final class Day {
         }
     }
 
-    /** Holds all answers of the day against the {@link Laws}, and returns all mismatches. */
-    List<String> mismatches() {
+    /**
+     * Holds all answers of the day against the {@link Laws}, and returns all mismatches.
+     *
+     * @param isWhole whether all stories were played, so that each law must have judged something
+     */
+    List<String> mismatches(boolean isWhole) {
         log.print("Checking "
                 + views.values().stream()
                         .mapToInt(view -> view.answers().size())
                         .sum() + " answers");
+        Judgments all = new Judgments("the day", log);
         for (View view : views.values()) {
-            shownBy(view).forEach(facts -> new Laws(view, facts, offsets, log).check());
+            for (Facts facts : shownBy(view)) {
+                Judgments judgments = new Judgments(DayLog.subject(view, facts), log);
+                new Laws(view, facts, offsets, judgments).check();
+                judgments.require(isWhole ? Law.forEachViewOf(facts) : Set.of());
+                all.addAll(judgments);
+            }
         }
+        all.require(isWhole ? EnumSet.allOf(Law.class) : Set.of());
+        log.print("The laws have judged " + all);
         return log.mismatches();
     }
 

@@ -8,6 +8,9 @@ import java.util.concurrent.CopyOnWriteArrayList;
 /** What the script has done with one application, and when. Nothing here comes from Topoxy. Thread-safe. */
 final class Facts {
 
+    /** How the timeline describes the start of the first version. */
+    static final String FIRST_VERSION = "first saw version 1";
+
     /**
      * A time in which a version was meant to run.
      *
@@ -29,13 +32,13 @@ final class Facts {
 
     private final String name;
     private final List<String> inputs;
-    private final View gateway;
+    private final View.Role gateway;
     private final Instant createdAt = Instant.now();
     private final List<Run> runs = new CopyOnWriteArrayList<>();
     private final List<Fault> faults = new CopyOnWriteArrayList<>();
     private final List<Event> events = new CopyOnWriteArrayList<>();
 
-    Facts(String name, List<String> inputs, View gateway) {
+    Facts(String name, List<String> inputs, View.Role gateway) {
         this.name = name;
         this.inputs = inputs;
         this.gateway = gateway;
@@ -49,7 +52,7 @@ final class Facts {
         return inputs;
     }
 
-    View gateway() {
+    View.Role gateway() {
         return gateway;
     }
 
@@ -66,8 +69,9 @@ final class Facts {
                 .orElse(runs.stream().mapToInt(Run::number).max().orElse(0) + 1);
         Run run = new Run(code, number, earlier.isPresent(), protocol, new Period(), new Period());
         runs.add(run);
-        events.add(new Event("joined", "", true, run.start));
-        events.add(new Event("version", "ersion " + number, true, run.start));
+        String started = number == 1 ? FIRST_VERSION : "Version " + number + " started";
+        events.add(new Event("joined", "joined", true, run.start));
+        events.add(new Event("version", run.isReturn ? "Version " + number + " returned" : started, true, run.start));
         return run;
     }
 

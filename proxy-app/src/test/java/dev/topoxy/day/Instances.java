@@ -32,6 +32,7 @@ final class Instances implements AutoCloseable {
     private static final String ALL_BUT_POISON = "(?s)(?!.*" + Pipeline.POISON + ").*";
 
     private final Facts facts;
+    private final String bootstrap;
     private final TrueOffsets offsets;
     private final List<Runnable> cleanups = new ArrayList<>();
     private Optional<StreamsApp> running = Optional.empty();
@@ -48,8 +49,9 @@ final class Instances implements AutoCloseable {
         }
     }
 
-    Instances(Facts facts, TrueOffsets offsets) {
+    Instances(Facts facts, String bootstrap, TrueOffsets offsets) {
         this.facts = facts;
+        this.bootstrap = bootstrap;
         this.offsets = offsets;
     }
 
@@ -66,10 +68,6 @@ final class Instances implements AutoCloseable {
                         "1000",
                         "production.exception.handler",
                         Pipeline.Skipping.class.getName()));
-    }
-
-    private String bootstrap() {
-        return facts.gateway().process().bootstrap();
     }
 
     private StreamsApp start(StreamsApp.Setup setup) {
@@ -94,7 +92,7 @@ final class Instances implements AutoCloseable {
                 .ifPresent(time -> await("a rebalance of its own")
                         .until(() -> Instant.now().isAfter(time)));
         Run run = facts.run(code, protocol);
-        StreamsApp next = start(setup(bootstrap(), facts.name(), code)
+        StreamsApp next = start(setup(bootstrap, facts.name(), code)
                 .withSettings(settings)
                 .withSetting("group.protocol", protocol)
                 .withSetting(StreamsApp.REPLACE_THREAD_AFTER, ALL_BUT_POISON));
@@ -113,7 +111,7 @@ final class Instances implements AutoCloseable {
 
     /** Starts a version beside the running one, and returns when the review has rejected it. */
     void deployInVain(Pipeline code) {
-        try (StreamsApp rejected = start(setup(bootstrap(), facts.name(), code))) {
+        try (StreamsApp rejected = start(setup(bootstrap, facts.name(), code))) {
             await("the rejection of " + code).until(() -> rejected.failure().isPresent());
         }
     }
@@ -126,7 +124,7 @@ final class Instances implements AutoCloseable {
                 System.getProperty("java.class.path"),
                 ChildJvm.shortLived("-Xmx128m"),
                 Main.class.getName(),
-                List.of(bootstrap(), facts.name(), stateDirectory.toString()),
+                List.of(bootstrap, facts.name(), stateDirectory.toString()),
                 Workspace.target("logs").resolve("day-" + facts.name() + ".log")));
         cleanups.add(process::kill9);
         offsets.awaitProgress(facts);

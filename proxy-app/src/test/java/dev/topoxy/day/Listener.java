@@ -13,10 +13,10 @@ final class Listener implements AutoCloseable {
     private final CompletableFuture<?> ended;
     private volatile boolean isClosed;
 
-    Listener(Facts group, String topic) {
+    Listener(Facts group, String bootstrap, String topic) {
         Map<String, Object> settings = Map.of(
                 "bootstrap.servers",
-                group.gateway().process().bootstrap(),
+                bootstrap,
                 "group.id",
                 group.name(),
                 "auto.offset.reset",

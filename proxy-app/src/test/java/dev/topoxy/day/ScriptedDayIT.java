@@ -38,6 +38,9 @@ class ScriptedDayIT {
      */
     private static final Duration TAKEOVER = Duration.ofSeconds(90 + 10 + 40);
 
+    /** Too short for members to fall silent, and long enough for the lag to change. */
+    private static final Duration PAUSE = Duration.ofSeconds(12);
+
     @TempDir
     Path directory;
 
@@ -56,7 +59,7 @@ class ScriptedDayIT {
         day.feed().close();
         day.expect("The input has ended", day.applications(), MINUTE, List.of(Claim.exactLag(day.offsets())));
 
-        List<String> mismatches = day.mismatches();
+        List<String> mismatches = day.mismatches(SELECTED.pattern().isEmpty());
         assertThat(mismatches)
                 .withFailMessage(() -> String.join("\n", mismatches))
                 .isEmpty();
@@ -80,7 +83,7 @@ class ScriptedDayIT {
         Facts bystander = start("bystander", GATEWAY).facts();
         day.sideBySide(List.of(
                 () -> expect(bystander, "has started", MINUTE),
-                story("deployments", this::deploymentsAndRollback),
+                story("deployments", this::deploymentsAndRollbacks),
                 story("switch", this::protocolSwitch),
                 story("slow", this::slowVersion),
                 story("rejected", this::rejectedWrites),
@@ -89,20 +92,33 @@ class ScriptedDayIT {
         story("restart", this::fleetRestarts).play();
     }
 
-    private void deploymentsAndRollback() throws InterruptedException {
+    private void deploymentsAndRollbacks() throws InterruptedException {
         Instances orders = start("orders", GATEWAY);
         expect(orders.facts(), "has started", MINUTE);
 
-        Period refusal = orders.facts().begin(Trouble.REFUSED_VERSION);
-        orders.deployInVain(Pipeline.RENAMED_STORE);
-        expect(orders.facts(), "was refused a version that loses its state", MINUTE);
-
-        refusal.end();
         orders.deploy(Pipeline.AUDITED);
         expect(orders.facts(), "has a new store and a new output", MINUTE);
 
         orders.deploy(Pipeline.FIRST);
         expect(orders.facts(), "was rolled back", MINUTE);
+
+        orders.deploy(Pipeline.CACHED);
+        day.expect("orders has a third version", List.of(orders.facts()), MINUTE, List.of(Claim.VERSIONS));
+
+        orders.deploy(Pipeline.FIRST);
+        day.expect("orders was rolled back again", List.of(orders.facts()), MINUTE, List.of(Claim.VERSIONS));
+
+        Period refusal = orders.facts().begin(Trouble.REFUSED_VERSION);
+        orders.deployInVain(Pipeline.AUDITED);
+        day.expect(
+                "orders was refused a version whose store has missed records",
+                List.of(orders.facts()),
+                MINUTE,
+                List.of(Claim.STATUS));
+
+        refusal.end();
+        orders.deploy(Pipeline.CACHED);
+        expect(orders.facts(), "has its third version again", MINUTE);
     }
 
     private void protocolSwitch() throws InterruptedException {
@@ -114,6 +130,15 @@ class ScriptedDayIT {
         payments.deploy(Pipeline.FIRST);
         pause.end();
         expect(payments.facts(), "has switched to the streams protocol", TWO_MINUTES);
+
+        // Not at orders, because a second refusal within two minutes is reported for two minutes longer.
+        Period refusal = payments.facts().begin(Trouble.REFUSED_VERSION);
+        payments.deployInVain(Pipeline.RENAMED_STORE);
+        expect(payments.facts(), "was refused a version that loses its state", MINUTE);
+
+        refusal.end();
+        payments.deploy(Pipeline.AUDITED);
+        expect(payments.facts(), "has a version that keeps its state", MINUTE);
     }
 
     private void slowVersion() throws InterruptedException {
@@ -152,28 +177,48 @@ class ScriptedDayIT {
         viewer.process().stop();
         restart(day.view(GATEWAY));
         viewer.restart();
-        day.expect("The gateway and the viewer have restarted", day.shownBy(viewer), MINUTE, Claim.EVERYTHING);
+        List<Facts> all = day.shownBy(viewer);
+        day.sideBySide(List.of(
+                () -> day.expect("The charts begin again", all, MINUTE, List.of(Claim.CHART)),
+                () -> day.expect("The gateway and the viewer have restarted", all, MINUTE, Claim.EVERYTHING)));
     }
 
     private void restart(View gateway) {
         Period away = new Period();
         gateway.restart();
         away.end();
+        day.shownBy(gateway).forEach(each -> each.note(Trouble.PROXY_RESTART, away));
         if (away.from().plus(Instances.SESSION_TIMEOUT.dividedBy(2)).isBefore(away.until())) {
             day.shownBy(gateway).forEach(each -> each.note(Trouble.OUTAGE, away));
         }
     }
 
-    /** An application crashes, and a group loses the consumer of one of its topics. Then the proxy forgets both. */
+    private void pause(View gateway) throws InterruptedException {
+        Period paused = new Period();
+        gateway.process().jvm().suspend();
+        try {
+            Thread.sleep(PAUSE.toMillis());
+        } finally {
+            paused.end();
+            gateway.process().jvm().resume();
+        }
+        day.shownBy(gateway).forEach(each -> each.note(Trouble.PROXY_PAUSE, paused));
+    }
+
+    /**
+     * An application crashes, and a group loses the consumer of one of its topics. The proxy is paused before it knows
+     * either. Later it restarts, and forgets both.
+     */
     private void atLoneGateway() throws InterruptedException {
+        View gateway = day.view(LONE_GATEWAY);
+        String bootstrap = gateway.process().bootstrap();
         Facts listeners = day.add("listeners", List.of("in.mails", "in.letters"), LONE_GATEWAY);
         Period joining = new Period();
-        listeners.note(new Event("joined", "", true, joining));
-        day.closedAtEnd(new Listener(listeners, "in.mails"));
-        Listener letters = day.closedAtEnd(new Listener(listeners, "in.letters"));
+        listeners.note(new Event("joined", "joined", true, joining));
+        day.closedAtEnd(new Listener(listeners, bootstrap, "in.mails"));
+        Listener letters = day.closedAtEnd(new Listener(listeners, bootstrap, "in.letters"));
         Instances reports = start("reports", LONE_GATEWAY);
         Facts bystander = start("neighbor", LONE_GATEWAY).facts();
-        View gateway = day.view(LONE_GATEWAY);
         day.expect("The lone gateway has its clients", day.shownBy(gateway), MINUTE, Claim.EVERYTHING);
         joining.end();
 
@@ -181,7 +226,11 @@ class ScriptedDayIT {
         listeners.note(new Event("left", "", true, Period.lasting(MINUTE)));
         letters.close();
         reports.poison(day.feed());
-        expect(reports.facts(), "has crashed on a record", TWO_MINUTES);
+        pause(gateway);
+        day.sideBySide(List.of(
+                () -> expect(bystander, "has a proxy that was paused", MINUTE),
+                // The deadline counts from the crash.
+                () -> expect(reports.facts(), "has crashed on a record", TWO_MINUTES.minus(PAUSE))));
 
         gateway.process().kill9();
         restart(gateway);
@@ -199,7 +248,9 @@ class ScriptedDayIT {
         day.cluster().broker().kill9();
         day.sideBySide(List.of(
                 () -> day.expect("The broker is dead", running, MINUTE, List.of(Claim.NO_ACTIVITY)),
-                () -> day.expect("The broker stays dead", running, TWO_MINUTES, List.of(Claim.DEAD_BROKER))));
+                () -> day.expect("The broker stays dead", running, MINUTE, List.of(Claim.DEAD_BROKER)),
+                // All sessions expire meanwhile.
+                () -> Thread.sleep(Instances.SESSION_TIMEOUT.toMillis())));
 
         day.cluster().restart(day.cluster().broker());
         day.sideBySide(running.stream()
@@ -207,5 +258,6 @@ class ScriptedDayIT {
                 .toList());
         outage.end();
         day.expect("The broker is back", all, TWO_MINUTES, Claim.EVERYTHING);
+        day.expect("The instances have reconnected", running, MINUTE, List.of(Claim.returnAfter(outage)));
     }
 }

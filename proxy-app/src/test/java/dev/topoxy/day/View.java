@@ -28,7 +28,10 @@ final class View implements AutoCloseable {
 
     /** The place of a process in the fleet. */
     enum Role {
-        /** Reviews deployments, and shares the {@code kafka} store with the viewer. */
+        /**
+         * Reviews deployments, and shares the {@code kafka} store with the viewer. It requests the metrics of stream threads,
+         * without which each output rate is an estimate.
+         */
         GATEWAY,
         VIEWER,
         /** Has the {@code memory} store, so it forgets everything in a restart. */
@@ -40,13 +43,16 @@ final class View implements AutoCloseable {
     private final ProxyProcess process;
     private final List<Answer> answers = new CopyOnWriteArrayList<>();
     private final List<JsonNode> timelines = new CopyOnWriteArrayList<>();
+    private final List<JsonNode> charts = new CopyOnWriteArrayList<>();
     private volatile Instant remembersSince = Instant.EPOCH;
 
     View(Role role, String brokers, Path directory) throws IOException {
         this.role = role;
         String listen = role == Role.VIEWER ? admin : "127.0.0.1:" + FreePorts.consecutive(ProxyProcess.PORTS);
         String settings = switch (role) {
-            case GATEWAY -> "listen: " + listen + "\n    topology.changes: allow-safe";
+            case GATEWAY ->
+                "listen: " + listen + "\n    topology.changes: allow-safe"
+                        + "\n    telemetry.accept.rocksdb.crash.risk: true";
             case LONE_GATEWAY -> "listen: " + listen;
             case VIEWER -> "";
         };
@@ -78,8 +84,7 @@ final class View implements AutoCloseable {
     }
 
     boolean shows(Facts application) {
-        return application.gateway() == this
-                || (role == Role.VIEWER && application.gateway().isDurable());
+        return application.gateway() == (role == Role.VIEWER ? Role.GATEWAY : role);
     }
 
     /** Starts the process again, after a graceful stop if it still runs. */
@@ -125,8 +130,18 @@ final class View implements AutoCloseable {
     /** Returns the fields {@code application} and {@code timeline}. */
     JsonNode explain(Facts application) {
         JsonNode both = command("explain", "--group=" + application.name());
-        timelines.add(both.path("timeline"));
+        if (!both.hasNonNull("timeline")) {
+            throw new AssertionError("topoxy explain printed no timeline: " + both);
+        }
+        timelines.add(both.required("timeline"));
         return both;
+    }
+
+    /** Returns the timeline of an application, and keeps it for the law about its chart. */
+    JsonNode chart(Facts application) {
+        JsonNode timeline = explain(application).required("timeline");
+        charts.add(timeline);
+        return timeline;
     }
 
     /** Returns the JSON that a command prints, whatever its exit code. Throws an {@link AssertionError} without any. */
@@ -148,6 +163,10 @@ final class View implements AutoCloseable {
 
     List<JsonNode> timelines() {
         return timelines;
+    }
+
+    List<JsonNode> charts() {
+        return charts;
     }
 
     /** Ends the process, and writes its answers next to its log. */
