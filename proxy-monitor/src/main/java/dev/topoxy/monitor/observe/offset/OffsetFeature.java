@@ -38,6 +38,7 @@ public final class OffsetFeature implements ObservingFeature, AutoCloseable {
     private final EarlyFetches early;
 
     private final BrokerQueries queries;
+    private final PartitionCountQuery partitionCounts;
     private final List<QueryLane> lanes;
 
     /**
@@ -53,6 +54,7 @@ public final class OffsetFeature implements ObservingFeature, AutoCloseable {
 
         this.traffic = traffic;
         this.queries = queries;
+        partitionCounts = new PartitionCountQuery(traffic);
         recaller = runner.newQueue("recall-" + cluster);
         ModelClock clock = runner.clock();
         LongSupplier nanoTime = clock::nanoTime;
@@ -68,7 +70,7 @@ public final class OffsetFeature implements ObservingFeature, AutoCloseable {
 
     private QueryLane newLane(String name, QueryRound.Pace pace, TaskRunner runner) {
         return new QueryLane(
-                () -> new QueryRound(tracker, queries, traffic.transactions(), traffic.names(), pace),
+                () -> new QueryRound(tracker, queries, traffic.transactions(), partitionCounts, pace),
                 runner.newQueue(name),
                 runner.newQueue(name + "-details"),
                 this::ask);
@@ -106,7 +108,7 @@ public final class OffsetFeature implements ObservingFeature, AutoCloseable {
     }
 
     private void recall() {
-        tracker.stopped().ask(queries.forBackground());
+        tracker.stopped().ask(queries.forBackground(), partitionCounts);
         tracker.arrivals().ask(queries, tracker.now().wall());
         queries.disconnectIfIdle();
     }

@@ -6,7 +6,6 @@ import dev.topoxy.monitor.observe.query.BrokerQueries.Bound;
 import dev.topoxy.monitor.observe.query.IsolatedQueries;
 import dev.topoxy.monitor.observe.query.QueryBudget;
 import dev.topoxy.monitor.observe.traffic.OpenTransactions;
-import dev.topoxy.monitor.observe.traffic.TopicNames;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -44,7 +43,7 @@ final class QueryRound {
     private final OffsetTracker tracker;
     private final BrokerQueries brokers;
     private final OpenTransactions seen;
-    private final TopicNames names;
+    private final PartitionCountQuery partitionCounts;
     private final Pace pace;
     private final Map<String, OffsetQuestions> groups = new HashMap<>();
 
@@ -64,8 +63,13 @@ final class QueryRound {
      * Creates a round for the groups of one pace. The brokers are not asked about transactions in {@code seen}, which
      * have passed through this proxy.
      */
-    QueryRound(OffsetTracker tracker, BrokerQueries brokers, OpenTransactions seen, TopicNames names, Pace pace) {
-        this.names = names;
+    QueryRound(
+            OffsetTracker tracker,
+            BrokerQueries brokers,
+            OpenTransactions seen,
+            PartitionCountQuery partitionCounts,
+            Pace pace) {
+        this.partitionCounts = partitionCounts;
         this.pace = pace;
         this.seen = seen;
         this.tracker = tracker;
@@ -272,14 +276,19 @@ final class QueryRound {
                 }));
     }
 
-    /** Only the metadata requests of clients show that a topic has grown, and a group without members sends none. */
     private void askForNewPartitions() {
-        Set<String> topics = partitions((id, questions) -> questions.members() ? questions.ends() : Set.of()).stream()
-                .map(TopicPartition::topic)
-                .filter(names::hasPartitionCount)
-                .collect(Collectors.toSet());
-        if (!topics.isEmpty() && brokers.budget().allows(QueryBudget.Priority.PROXIED)) {
-            brokers.forBackground().topics().partitionCounts(topics).values().forEach(names::learnGrowth);
+        Map<String, Set<TopicPartition>> ofStopped = new HashMap<>();
+        groups.forEach((id, questions) -> {
+            if (questions.members()) {
+                ofStopped.put(
+                        id,
+                        questions.ends().stream()
+                                .filter(each -> !vanished.contains(each.topic()))
+                                .collect(Collectors.toSet()));
+            }
+        });
+        if (!ofStopped.isEmpty() && brokers.budget().allows(QueryBudget.Priority.PROXIED)) {
+            partitionCounts.ask(brokers.forBackground(), ofStopped);
         }
     }
 

@@ -138,18 +138,18 @@ public final class StoppedGroups {
     }
 
     /** Asks the brokers, if that is due. Blocks. */
-    void ask(BrokerQueries brokers) {
+    void ask(BrokerQueries brokers, PartitionCountQuery partitionCounts) {
         isAsking = isDue();
         try {
             if (isAsking) {
-                checkCandidates(brokers);
+                checkCandidates(brokers, partitionCounts);
             }
         } finally {
             isAsking = false;
         }
     }
 
-    private void checkCandidates(BrokerQueries brokers) {
+    private void checkCandidates(BrokerQueries brokers, PartitionCountQuery partitionCounts) {
         list(brokers);
         Map<String, Map<TopicPartition, OffsetAndMetadata>> commits = askForCommits(brokers);
         Map<String, Candidate> stopped = new HashMap<>();
@@ -164,13 +164,14 @@ public final class StoppedGroups {
             }
         });
         commits.keySet().retainAll(stopped.keySet());
-        choose(brokers, stopped, commits)
-                .forEach((id, waiting) -> follow(
-                        id,
-                        Objects.requireNonNull(stopped.get(id)),
-                        commits.getOrDefault(id, Map.of()),
-                        waiting,
-                        askedAt));
+        Map<String, List<Arrival>> chosen = choose(brokers, stopped, commits);
+        Map<String, Set<TopicPartition>> committed = new HashMap<>();
+        chosen.keySet()
+                .forEach(id ->
+                        committed.put(id, commits.getOrDefault(id, Map.of()).keySet()));
+        partitionCounts.ask(brokers, committed);
+        chosen.forEach((id, waiting) -> follow(
+                id, Objects.requireNonNull(stopped.get(id)), commits.getOrDefault(id, Map.of()), waiting, askedAt));
         if (brokers.whyUnavailable().isEmpty() && ++attempts >= MAX_ATTEMPTS) {
             hasGivenUp |= listing != null || pending.values().stream().anyMatch(each -> each.source == Source.BROKERS);
             pending.clear();

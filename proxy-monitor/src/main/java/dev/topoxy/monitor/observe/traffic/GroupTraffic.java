@@ -137,6 +137,15 @@ final class GroupTraffic {
         grownIf(more);
     }
 
+    /** Takes note of an input that no request has named here, so that its number of partitions is reported. */
+    void learnInput(String input) {
+        boolean more;
+        synchronized (this) {
+            more = topics.subscribedElsewhere(input);
+        }
+        grownIf(more);
+    }
+
     synchronized void throttled(Throttling delay) {
         throttling.merge(delay.operation(), delay, Throttling::then);
     }

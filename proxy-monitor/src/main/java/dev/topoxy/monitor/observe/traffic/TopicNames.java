@@ -123,14 +123,9 @@ public final class TopicNames {
         }
     }
 
-    /** Returns whether a broker has told a client of this proxy how many partitions a topic has. */
-    public boolean hasPartitionCount(String name) {
-        return topic(name).isPresent();
-    }
-
-    /** Records a number of partitions that came without the topic's id, if it shows that a known topic has grown. */
-    public void learnGrowth(String name, int partitions) {
-        if (topic(name).filter(known -> known.partitions < partitions).isPresent()) {
+    /** Records a number of partitions that came without the topic's id, unless the topic is known to have as many. */
+    void learnAtLeast(String name, int partitions) {
+        if (topic(name).filter(known -> known.partitions >= partitions).isEmpty()) {
             learn(Uuid.ZERO_UUID, name, partitions);
         }
     }

@@ -150,6 +150,12 @@ public final class TrafficTracker implements ObservingFeature {
         return time.getEpochSecond() / RENEWAL_SECONDS;
     }
 
+    /** Learns from Topoxy's own query how many partitions an input of a group has. The group may have sent no traffic. */
+    public void learnPartitionCount(String groupId, String input, int partitions) {
+        names.learnAtLeast(input, partitions);
+        store.group(groupId).learnInput(input);
+    }
+
     /**
      * Learns which transactional ids have committed offsets for an application at another proxy, or before a restart.
      */
@@ -177,6 +183,7 @@ public final class TrafficTracker implements ObservingFeature {
         }
         members.forEach(member -> attribution.accepted(groupId, ClientName.of(member.clientId()), member.source()));
         Set<String> inputs = use.inputs();
+        inputs.addAll(use.topics(TopicUse.Kind.READ_GLOBALLY));
         boolean hasNews = members.stream().anyMatch(store::wasUnknownClient)
                 || (balanced && inputs.stream().anyMatch(input -> knowsBetter(input, use)));
         if (hasNews || store.find(groupId) != null) {

@@ -115,7 +115,7 @@ final class UsedTopics {
         return topic != null && (topic.subscribedElsewhere || topic.lastUse[Kind.SUBSCRIBED.ordinal()] > 0);
     }
 
-    /** Records an input that another proxy has seen. Returns whether this object has grown. */
+    /** Records an input that another proxy or a query has shown. Returns whether this object has grown. */
     boolean subscribedElsewhere(String name) {
         boolean isNew = !topics.containsKey(name);
         if (isNew && topics.size() >= maxTopics) {

@@ -4,9 +4,11 @@ import static dev.topoxy.monitor.observe.offset.Simulation.GROUP;
 import static dev.topoxy.monitor.observe.offset.Simulation.TOPIC;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.topoxy.monitor.judge.diagnosis.Problem;
 import dev.topoxy.monitor.model.offset.GroupOffsets;
 import dev.topoxy.monitor.model.offset.PartitionOffsets;
 import dev.topoxy.monitor.share.fleet.Mode;
+import dev.topoxy.monitor.testkit.LastingRecords;
 import dev.topoxy.monitor.testkit.StubbedTopics;
 import java.lang.reflect.Proxy;
 import java.util.List;
@@ -17,6 +19,8 @@ import org.apache.kafka.common.message.DeleteGroupsRequestData;
 import org.apache.kafka.common.message.DeleteGroupsResponseData;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests when a proxy asks the brokers for offsets, and what it reports if they deny that. */
 @Tag("long")
@@ -70,6 +74,32 @@ class LagQueriesTest {
         world.run(10);
         assertThat(offsets().lag()).isEmpty();
         assertThat(offsets().whyUnknown().orElseThrow()).contains("not committed an offset in some partitions");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void after_a_restart_the_lag_of_a_stopped_group_never_leaves_out_new_partitions(boolean hasStore) {
+        StubbedTopics brokers = new StubbedTopics();
+        world.topics = Optional.of(brokers);
+        world.checkpoints = hasStore ? Optional.of(LastingRecords.likeTopic(world::now)) : Optional.empty();
+        world.restartProxy();
+        running().stop();
+        world.run(120);
+        world.input(0);
+        brokers.partitions = 3;
+        world.log(2).append(7);
+
+        world.restartProxy();
+
+        world.run(
+                120,
+                () -> world.proxy
+                        .applications
+                        .find(GROUP)
+                        .ifPresent(any -> assertThat(offsets().lag()).isEmpty()));
+        assertThat(offsets().partitions()).hasSize(3);
+        assertThat(offsets().whyUnknown().orElseThrow()).contains("not committed an offset in some partitions");
+        assertThat(world.problems()).map(Problem::kind).contains(Problem.Kind.STOPPED);
     }
 
     @Test
