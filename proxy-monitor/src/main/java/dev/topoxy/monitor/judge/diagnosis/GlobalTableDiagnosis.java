@@ -9,6 +9,7 @@ import dev.topoxy.monitor.model.restore.Restores.LateTables.Cause;
 import dev.topoxy.monitor.observe.traffic.TopicUse;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 
 /** Finds global tables that are out of date, and names the table whose topic has ended an instance. */
 final class GlobalTableDiagnosis {
@@ -16,7 +17,9 @@ final class GlobalTableDiagnosis {
     private GlobalTableDiagnosis() {}
 
     static List<Problem> of(Application application) {
-        List<LateTables> all = application.restores().lateTables();
+        List<LateTables> all = application.restores().lateTables().stream()
+                .filter(tables -> tables.cause() != Cause.UNCONFIRMED)
+                .toList();
         if (all.isEmpty()) {
             return List.of();
         }
@@ -39,6 +42,16 @@ final class GlobalTableDiagnosis {
                 .inTopic(first.topics().get(0)));
     }
 
+    /** Returns why Topoxy cannot tell whether the global tables are complete. */
+    static Optional<String> whyUnconfirmed(Application application) {
+        return application
+                .restores()
+                .unconfirmedTables()
+                .map(tables -> evidence(tables, application.time())
+                        + " If partitions were added after its start, it misses their records: see"
+                        + " docs/problems.md#falling_behind.");
+    }
+
     private static String evidence(LateTables tables, Instant now) {
         String lasted = HumanReadable.duration(tables.since(), now);
         return "The global thread of " + tables.instance()
@@ -48,6 +61,8 @@ final class GlobalTableDiagnosis {
                     case GROWN ->
                         " does not read the partitions that were added to " + HumanReadable.names(tables.topics())
                                 + " after its start.";
+                    case UNCONFIRMED ->
+                        " was not seen to read the last partition of " + HumanReadable.names(tables.topics()) + ".";
                 };
     }
 

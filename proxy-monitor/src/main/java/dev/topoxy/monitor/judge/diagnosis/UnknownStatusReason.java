@@ -29,6 +29,7 @@ public final class UnknownStatusReason {
         return obstacle(application, offsets)
                 .or(() -> notCurrent(offsets))
                 .or(offsets::whyUnknown)
+                .or(() -> GlobalTableDiagnosis.whyUnconfirmed(application))
                 .orElse(
                         offsets.partitions().isEmpty()
                                 ? "Topoxy does not know yet which partitions the application reads."

@@ -63,8 +63,11 @@ final class GlobalTableAssessment {
         if (hasLasted(application, fetchedAt)) {
             return Optional.of(tables(instance, latest, fetchedAt, Cause.SILENT));
         }
-        return ofGrownTopics(application, instance, joined, latest)
-                .or(() -> ofSlowThread(application, instance, latest));
+        Map<String, Integer> highestRead =
+                reads.stream().collect(Collectors.toMap(GlobalRead::topic, GlobalRead::partition, Math::max));
+        return ofGrownTopics(application, instance, joined, highestRead)
+                .or(() -> ofSlowThread(application, instance, latest))
+                .or(() -> ofUnconfirmedTopics(application, instance, joined, highestRead));
     }
 
     /**
@@ -72,9 +75,7 @@ final class GlobalTableAssessment {
      * proves nothing alone, because a fetch session leaves out idle ones. So the topic must have grown since the join.
      */
     private static Optional<LateTables> ofGrownTopics(
-            Application application, String instance, Instant joined, Collection<GlobalRead> reads) {
-        Map<String, Integer> highestRead =
-                reads.stream().collect(Collectors.toMap(GlobalRead::topic, GlobalRead::partition, Math::max));
+            Application application, String instance, Instant joined, Map<String, Integer> highestRead) {
         SortedMap<String, Instant> grown = new TreeMap<>();
         highestRead.forEach((topic, highest) -> application
                 .topicUse()
@@ -86,6 +87,18 @@ final class GlobalTableAssessment {
         return grown.values().stream()
                 .min(Comparator.naturalOrder())
                 .map(since -> new LateTables(instance, List.copyOf(grown.keySet()), 0, since, Cause.GROWN));
+    }
+
+    /** A topic may also have grown while no running proxy knew it. Only a fetch of its last partition rules that out. */
+    private static Optional<LateTables> ofUnconfirmedTopics(
+            Application application, String instance, Instant joined, Map<String, Integer> highestRead) {
+        List<String> topics = application.topicUse().sizes().stream()
+                .filter(size -> highestRead.getOrDefault(size.topic(), size.partitions()) < size.partitions() - 1)
+                .map(TopicUse.Size::topic)
+                .toList();
+        return topics.isEmpty()
+                ? Optional.empty()
+                : Optional.of(new LateTables(instance, topics, 0, joined, Cause.UNCONFIRMED));
     }
 
     private static Optional<LateTables> ofSlowThread(

@@ -16,10 +16,14 @@ import dev.topoxy.monitor.observe.traffic.ClientAttribution;
 import dev.topoxy.monitor.observe.traffic.ClientRole;
 import dev.topoxy.monitor.observe.traffic.TopicNames;
 import java.lang.ref.WeakReference;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.ListOffsetsRequestData;
 import org.apache.kafka.common.message.ListOffsetsResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -53,6 +57,11 @@ final class ChangelogReaderObserver implements FieldObserver {
     private static final Pattern CLIENT_ID =
             Pattern.compile("(.+?)-(?:(StreamThread|StateUpdater)-(\\d{1,9})-.+|global-consumer)");
 
+    private static final int MAX_UNRECORDED_TOPICS = 64;
+
+    /** A topic in a request. It has a name, unless the request only has an id that was unknown. */
+    private record AskedTopic(@Nullable String name, Uuid id) {}
+
     private final ChangelogReaders readers;
     private final TopicNames names;
     private final ClientConnection connection;
@@ -69,6 +78,12 @@ final class ChangelogReaderObserver implements FieldObserver {
     private boolean missedLast;
 
     private boolean missesThis;
+
+    /**
+     * The highest partition of each topic that a global consumer has fetched before its group or the topic's name was
+     * known, as after a restart of the proxy. A fetch session does not name an idle partition again.
+     */
+    private final Map<AskedTopic, Integer> unrecorded = new HashMap<>();
 
     ChangelogReaderObserver(
             ChangelogReaders readers, TopicNames names, ClientConnection connection, ClientAttribution.Link link) {
@@ -95,7 +110,7 @@ final class ChangelogReaderObserver implements FieldObserver {
         }
         missedLast = missesThis;
         missesThis = !track();
-        return !missesThis;
+        return !missesThis || link.role() == ClientRole.GLOBAL_CONSUMER;
     }
 
     /** Makes sure that the connection is tracked under its group. Returns false if the group is not known. */
@@ -141,10 +156,13 @@ final class ChangelogReaderObserver implements FieldObserver {
         if (array == ASKED) {
             String topic = names.nameIn(exchange, ASKED_NAME, ASKED_ID);
             missesThis |= topic == null;
+            int number = (int) exchange.number(ASKED_NUMBER);
             if (reader != null && topic != null) {
-                int number = (int) exchange.number(ASKED_NUMBER);
                 reader.asked(topic, number, exchange.number(POSITION), missedLast, readers.now());
                 measure(reader);
+            } else if (link.role() == ClientRole.GLOBAL_CONSUMER && unrecorded.size() < MAX_UNRECORDED_TOPICS) {
+                AskedTopic asked = new AskedTopic(topic, topic == null ? exchange.uuid(ASKED_ID) : Uuid.ZERO_UUID);
+                unrecorded.merge(asked, number, Math::max);
             }
         } else if (array == SERVED) {
             String topic = names.nameIn(exchange, NAME, ID);
@@ -159,7 +177,19 @@ final class ChangelogReaderObserver implements FieldObserver {
         TrackedChangelogReader reader = reader();
         if (reader != null) {
             reader.fetched(readers.now());
+            if (!unrecorded.isEmpty()) {
+                unrecorded.entrySet().removeIf(each -> tryToRecord(reader, each.getKey(), each.getValue()));
+            }
         }
+    }
+
+    private boolean tryToRecord(TrackedChangelogReader reader, AskedTopic topic, int partition) {
+        Optional<String> name = Optional.ofNullable(topic.name).or(() -> names.nameOf(topic.id));
+        name.ifPresent(known -> {
+            reader.reads(known, partition);
+            measure(reader);
+        });
+        return name.isPresent();
     }
 
     private void served(TrackedChangelogReader reader, String topic, Exchange exchange) {

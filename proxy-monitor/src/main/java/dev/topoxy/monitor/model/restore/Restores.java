@@ -19,7 +19,7 @@ import java.util.stream.Collectors;
  * @param attempts the runs of instances that have not finished their restores, oldest first. A run is dropped as soon
  *     as the application no longer waits for that restore.
  * @param caughtUpAt when a thread last reached the end of a changelog or a global table after being behind for a while
- * @param lateTables the running instances whose global tables are out of date
+ * @param lateTables the running instances whose global tables are out of date, or may be
  */
 public record Restores(
         List<Restore> all, List<Attempt> attempts, Optional<Instant> caughtUpAt, List<LateTables> lateTables) {
@@ -27,7 +27,7 @@ public record Restores(
     public static final Restores NONE = new Restores(List.of(), List.of(), Optional.empty(), List.of());
 
     /**
-     * The global tables of one instance that are out of date.
+     * The global tables of one instance that are out of date, or may be.
      *
      * @param lag the offsets that were known to wait at the last response
      */
@@ -40,7 +40,9 @@ public record Restores(
             /** The global thread falls further and further behind. */
             SLOW,
             /** The topics have got partitions that the global thread does not read. */
-            GROWN
+            GROWN,
+            /** The topics may have grown: the global thread was not seen to read their last partitions. */
+            UNCONFIRMED
         }
     }
 
@@ -90,6 +92,13 @@ public record Restores(
                 .filter(Restore::isStuck)
                 .flatMap(restore -> restore.tasks().stream())
                 .collect(Collectors.toSet());
+    }
+
+    /** Returns the global tables of which Topoxy cannot tell whether an instance reads all partitions. */
+    public Optional<LateTables> unconfirmedTables() {
+        return lateTables.stream()
+                .filter(tables -> tables.cause() == LateTables.Cause.UNCONFIRMED)
+                .findFirst();
     }
 
     /** Returns whether an instance is loading its global tables, and will join afterwards. */

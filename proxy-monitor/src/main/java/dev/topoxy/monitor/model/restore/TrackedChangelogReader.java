@@ -5,9 +5,12 @@ import dev.topoxy.monitor.model.restore.ChangelogReader.Owner;
 import dev.topoxy.monitor.model.restore.ChangelogReader.Read;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -60,6 +63,9 @@ final class TrackedChangelogReader {
     private final String instance;
     private final List<Partition> partitions = new ArrayList<>();
 
+    /** The highest partition of each topic that a global consumer has fetched, also if it is no longer tracked. */
+    private final Map<String, Integer> highestFetched = new HashMap<>();
+
     // The last sample holds the latest value. Each earlier sample is at least SAMPLE_MILLIS after its predecessor.
     private final long[] sampleTimes = new long[SAMPLES];
     private final long[] sampleGains = new long[SAMPLES];
@@ -76,7 +82,7 @@ final class TrackedChangelogReader {
     }
 
     synchronized int size() {
-        return partitions.size();
+        return partitions.size() + highestFetched.size();
     }
 
     private @Nullable Partition find(String topic, int number) {
@@ -117,6 +123,7 @@ final class TrackedChangelogReader {
      * @param mayHaveBegun whether earlier requests of the connection were missed
      */
     synchronized void asked(String topic, int number, long offset, boolean mayHaveBegun, long now) {
+        reads(topic, number);
         Partition partition = findOrAdd(topic, number);
         if (partition == null || offset == partition.position) {
             return;
@@ -132,6 +139,15 @@ final class TrackedChangelogReader {
         partition.position = offset;
         partition.delivered = -1;
         partition.end = owner.isGlobal() ? partition.end : -1;
+    }
+
+    /** Records that the consumer fetches a partition, at any offset. */
+    synchronized void reads(String topic, int number) {
+        if (owner.isGlobal()
+                && number > highestFetched.getOrDefault(topic, -1)
+                && (highestFetched.size() < MAX_PARTITIONS || highestFetched.containsKey(topic))) {
+            highestFetched.put(topic, number);
+        }
     }
 
     /** Records a fetch request, which names no partition if no position has changed. */
@@ -239,8 +255,10 @@ final class TrackedChangelogReader {
 
     /** Returns how well a global consumer keeps up. Returns nothing for a restore consumer. */
     synchronized List<GlobalRead> globalReads() {
-        return partitions.stream()
-                .filter(each -> owner.isGlobal() && each.position >= 0)
+        Stream<Partition> untracked = highestFetched.entrySet().stream()
+                .filter(highest -> !hasPosition(find(highest.getKey(), highest.getValue())))
+                .map(highest -> new Partition(highest.getKey(), highest.getValue()));
+        return Stream.concat(partitions.stream().filter(each -> owner.isGlobal() && hasPosition(each)), untracked)
                 .map(each -> new GlobalRead(
                         owner,
                         each.topic,
@@ -250,6 +268,10 @@ final class TrackedChangelogReader {
                         each.backlog.lag(),
                         each.backlog.behindSince()))
                 .toList();
+    }
+
+    private static boolean hasPosition(@Nullable Partition partition) {
+        return partition != null && partition.position >= 0;
     }
 
     synchronized ChangelogReader snapshot(Optional<Instant> closedAt) {

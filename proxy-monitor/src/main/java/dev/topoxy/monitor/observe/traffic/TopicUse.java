@@ -67,7 +67,7 @@ public record TopicUse(
      * @param id changes when the topic is created again; empty if it is unknown
      * @param whenAssigned the number of partitions when a member last got an assignment, if it is known
      * @param seen when a proxy learned the number of partitions. When proxies disagree, the latest number counts.
-     * @param lastChange empty unless a proxy has also known the topic before it grew or was created again
+     * @param lastChange empty unless any proxy has also known the topic before it grew or was created again
      */
     public record Size(
             String topic,
@@ -90,7 +90,14 @@ public record TopicUse(
                     later.partitions,
                     later.whenAssigned.isPresent() ? later.whenAssigned : whenAssigned,
                     later.seen,
-                    later.lastChange.or(() -> lastChange));
+                    later.lastChange.or(() -> growthUntil(later)).or(() -> lastChange));
+        }
+
+        /** One proxy may only know a topic as it was before it grew, and another only as it is now. */
+        private Optional<Change> growthUntil(Size later) {
+            return later.partitions > partitions && later.id.equals(id)
+                    ? Optional.of(new Change(partitions, false, later.seen))
+                    : Optional.empty();
         }
     }
 

@@ -7,8 +7,11 @@ import dev.topoxy.filters.support.ModelClock;
 import dev.topoxy.monitor.model.application.Application;
 import dev.topoxy.monitor.model.application.RestoreAssessment;
 import dev.topoxy.monitor.model.restore.ChangelogReaders;
+import dev.topoxy.monitor.model.restore.GlobalRead;
 import dev.topoxy.monitor.observe.group.GroupRegistry;
 import dev.topoxy.monitor.observe.traffic.GroupErrors;
+import dev.topoxy.monitor.observe.traffic.TopicUse;
+import dev.topoxy.monitor.observe.traffic.TrafficTracker;
 import dev.topoxy.monitor.share.checkpoint.Checkpoints;
 import dev.topoxy.monitor.share.fleet.Fleet;
 import dev.topoxy.monitor.share.fleet.Mode;
@@ -39,6 +42,7 @@ class GlobalTablesTest {
     private final TrafficScene scene = new TrafficScene();
     private final ChangelogReaders readers = newReaders();
     private final Instance shop = scene.start("shop").join();
+    private TopicUse elsewhere = TopicUse.NONE;
     private long position;
     private long end;
 
@@ -99,7 +103,7 @@ class GlobalTablesTest {
         GroupErrors errors = scene.errors("shop");
         Application.Builder builder = Application.builder("shop", scene.instant())
                 .membership(TrafficScene.membership(errors))
-                .topicUse(scene.topicUse("shop"))
+                .topicUse(TopicUse.of(List.of(scene.topicUse("shop"), elsewhere)))
                 .errors(errors);
         return builder.restores(RestoreAssessment.of(builder.build(), readers.of("shop"), List::of))
                 .build();
@@ -179,10 +183,62 @@ class GlobalTablesTest {
     }
 
     @Test
-    void partitions_that_the_topic_always_had_are_not_missed_although_no_fetch_names_them() {
+    void after_a_restart_of_the_proxy_a_table_is_unconfirmed_until_its_last_partition_is_fetched() {
         TrafficScene.describe(shop.globalConsumer, TABLE, 2);
-
         keepUp(300, 20);
+
+        assertThat(GlobalTableDiagnosis.whyUnconfirmed(application()).orElseThrow())
+                .contains("last partition of " + TABLE);
+
+        shop.globalConsumer.exchange(request(1, 0), new FetchResponseData(), 12).run();
+        assertThat(GlobalTableDiagnosis.whyUnconfirmed(application())).isEmpty();
+    }
+
+    @Test
+    void an_idle_partition_that_was_only_named_before_its_topic_and_group_were_known_is_confirmed() {
+        Instance named = scene.start("shop", "custom", "alice", TrafficScene.HOST);
+        FetchRequestData byId = request(1, 0);
+        byId.topics().get(0).setTopic("").setTopicId(TrafficScene.id(TABLE));
+        named.globalConsumer.exchange(byId, new FetchResponseData(), 13).run();
+        TrafficScene.describe(named.globalConsumer, TABLE, 2);
+
+        named.join()
+                .run(
+                        120,
+                        () -> named.globalConsumer
+                                .exchange(request(0, 0), TrafficScene.fetched(TABLE, 0, Errors.NONE), 12)
+                                .run());
+
+        assertThat(readers.of("shop").globalReads()).map(GlobalRead::partition).containsExactlyInAnyOrder(0, 1);
+        assertThat(GlobalTableDiagnosis.whyUnconfirmed(application())).isEmpty();
+    }
+
+    @Test
+    void a_table_with_more_partitions_than_are_tracked_is_confirmed() {
+        TrafficScene.describe(shop.globalConsumer, TABLE, 300);
+        for (int partition = 0; partition < 300; partition++) {
+            shop.globalConsumer
+                    .exchange(request(partition, 0), new FetchResponseData(), 12)
+                    .run();
+        }
+
+        keepUp(120, 20);
+
+        assertThat(GlobalTableDiagnosis.whyUnconfirmed(application())).isEmpty();
+    }
+
+    @Test
+    void new_partitions_are_reported_if_only_another_gateway_has_relayed_the_metadata() {
+        TrafficScene.describe(shop.globalConsumer, TABLE, 1);
+        keepUp(120, 20);
+        TrafficTracker other = new TrafficTracker(HeapShare.unlimited(), () -> scene.millis() * 1_000_000, scene);
+
+        other.names().learn(TrafficScene.id(TABLE), TABLE, 2);
+        other.learn("shop", scene.errors("shop"), scene.topicUse("shop"), true);
+        elsewhere = other.topicUse("shop").orElse(TopicUse.NONE);
+
+        keepUp(59, 20);
+        run(60, 20, 10_000, 10_000, this::assertBehind);
     }
 
     @ParameterizedTest
