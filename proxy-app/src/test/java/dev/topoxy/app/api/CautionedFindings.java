@@ -235,8 +235,8 @@ final class CautionedFindings {
         List<TopicUse.Size> sizes = List.of(
                 new TopicUse.Size("in", "", 3, OptionalInt.empty(), NOW, Optional.empty()),
                 new TopicUse.Size("more", "", 6, OptionalInt.empty(), NOW, Optional.empty()));
-        List<TopicUse.Use> uses = sizes.stream()
-                .map(size -> new TopicUse.Use(size.topic(), TopicUse.Kind.SUBSCRIBED, NOW))
+        List<TopicUse.Use> uses = Stream.of("in", "more", REPARTITION)
+                .map(topic -> new TopicUse.Use(topic, TopicUse.Kind.SUBSCRIBED, NOW))
                 .toList();
         return shop().errors(errors(List.of(), Optional.of(EARLIER))).topicUse(topics(uses, sizes));
     }

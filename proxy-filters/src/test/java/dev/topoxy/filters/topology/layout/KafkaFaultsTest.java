@@ -34,6 +34,16 @@ class KafkaFaultsTest {
     }
 
     @Test
+    void a_leader_does_not_check_a_join_unless_the_topology_has_repartition_topics() {
+        StreamsBuilder builder = new StreamsBuilder();
+        builder.<String, String>table("shop-large").join(builder.<String, String>table("shop-small"), String::concat);
+        KafkaLayout kafka = new KafkaLayout("shop", builder.build());
+
+        assertThat(kafka.assign(inputs("shop"), CLASSIC)).isPresent();
+        assertThat(kafka.assign(inputs("shop"), STREAMS)).isEmpty();
+    }
+
+    @Test
     void the_coordinator_applies_an_unrelated_fixed_size_to_a_join() {
         assertThat(afterSwitch("shop", new KafkaLayout("shop", UnevenTopologies.joinBesideFixedSize("shop"))))
                 .isEmpty();

@@ -2,21 +2,27 @@ package dev.topoxy.monitor.judge.diagnosis;
 
 import dev.topoxy.filters.support.HumanReadable;
 import dev.topoxy.filters.topology.InternalTopics;
+import dev.topoxy.filters.topology.PartialTopology;
+import dev.topoxy.filters.topology.layout.Obstacle;
+import dev.topoxy.filters.topology.layout.SubscribedTopology;
 import dev.topoxy.monitor.model.application.Application;
 import dev.topoxy.monitor.model.expectation.DiagnosisTimeouts;
 import dev.topoxy.monitor.observe.traffic.TopicUse;
 import dev.topoxy.monitor.observe.traffic.TopicUse.Size;
 import java.time.Instant;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * Finds topics of a Streams application whose partition counts do not match, under the classic protocol. No broker
  * returns an error in this case, because the group's leader checks the counts itself and then fails. So the evidence is
  * indirect: the proxy sees the partition counts of the topics, and a JoinGroup that is never followed by an assignment.
+ * A {@link SubscribedTopology} says which counts can be the reason.
  */
 final class PartitionCountDiagnosis {
     static final FindingText JOIN_ADVICE = FindingText.EMPTY
@@ -31,34 +37,62 @@ final class PartitionCountDiagnosis {
         if (since == null || !DiagnosisTimeouts.ATTEMPT.hasPassed(since, application.observed())) {
             return List.of();
         }
-        TopicUse use = application.topicUse();
-        List<Size> sources = sizes(use, TopicUse.Kind.SUBSCRIBED, since);
-        List<Size> described = sizes(use, TopicUse.Kind.DESCRIBED, since);
-        return internalTopic(application, sources, described, since)
-                .or(() -> joinedTopics(application, sources, described, since))
-                .stream()
+        Attempt attempt = Attempt.of(application, since);
+        return internalTopic(application, attempt, since).or(() -> joinedTopics(application, attempt, since)).stream()
                 .toList();
     }
 
     /**
-     * Returns the partition counts of the topics that were used during the failed rebalances. A margin of a second
-     * allows for the clocks of different proxies.
+     * What the traffic has shown during the failed rebalances.
+     *
+     * @param now the partition counts of the sources
+     * @param whenAssigned the same at the last assignment
+     * @param described the topics that the leader's admin client has looked at
      */
-    private static List<Size> sizes(TopicUse use, TopicUse.Kind kind, Instant since) {
-        return use.topics(kind, since.minusSeconds(1)).stream()
-                .flatMap(topic -> use.size(topic).stream())
-                .toList();
+    private record Attempt(
+            SubscribedTopology topology,
+            Map<String, Integer> now,
+            Map<String, Integer> whenAssigned,
+            List<Size> described) {
+
+        static Attempt of(Application application, Instant since) {
+            TopicUse use = application.topicUse();
+            // The margin allows for the clocks of different proxies.
+            Instant start = since.minusSeconds(1);
+            Set<String> sources = use.topics(TopicUse.Kind.SUBSCRIBED, start);
+            Map<String, Integer> now = new HashMap<>();
+            Map<String, Integer> whenAssigned = new HashMap<>();
+            for (Size source : sizes(use, sources)) {
+                now.put(source.topic(), source.partitions());
+                source.whenAssigned().ifPresent(count -> whenAssigned.put(source.topic(), count));
+            }
+            List<List<String>> subtopologies = application.partialTopology().stream()
+                    .flatMap(topology -> topology.subtopologies().stream())
+                    .map(PartialTopology.Subtopology::sources)
+                    .toList();
+            return new Attempt(
+                    new SubscribedTopology(
+                            sources,
+                            topic -> InternalTopics.isRepartitionTopic(application.name(), topic),
+                            subtopologies),
+                    now,
+                    whenAssigned,
+                    sizes(use, use.topics(TopicUse.Kind.DESCRIBED, start)));
+        }
+
+        private static List<Size> sizes(TopicUse use, Set<String> topics) {
+            return topics.stream().flatMap(topic -> use.size(topic).stream()).toList();
+        }
     }
 
     /** Finds an internal topic with the wrong number of partitions. */
-    private static Optional<Problem> internalTopic(
-            Application application, List<Size> sources, List<Size> described, Instant since) {
-        List<Size> changelogs = described.stream()
+    private static Optional<Problem> internalTopic(Application application, Attempt attempt, Instant since) {
+        List<Size> changelogs = attempt.described.stream()
                 .filter(topic -> InternalTopics.isChangelog(application.name(), topic.topic()))
                 .toList();
         // The leader only describes the changelogs if the repartition topics have the right partition counts.
         List<Size> suspects = changelogs.isEmpty()
-                ? described.stream()
+                ? attempt.described.stream()
                         .filter(topic -> application.isInternal(topic.topic()))
                         .toList()
                 : changelogs;
@@ -66,17 +100,11 @@ final class PartitionCountDiagnosis {
             return Optional.empty();
         }
         return suspects.stream()
-                .map(topic -> new PossibleSizes(application, topic, sources))
-                .sorted(Comparator.comparing(PossibleSizes::mayFit))
-                .flatMap(sizes -> Stream.of(sizes.needed())
-                        .filter(needed -> !needed.isEmpty())
-                        .map(needed -> wrongSize(
-                                application,
-                                sizes.topic().topic(),
-                                sizes.topic().partitions(),
-                                needed,
-                                since)))
-                .findFirst();
+                .map(topic -> attempt.topology.wrongSize(
+                        topic.topic(), topic.partitions(), attempt.now, attempt.whenAssigned))
+                .flatMap(Optional::stream)
+                .max(Comparator.comparing(SubscribedTopology.WrongSize::isInAllVariants))
+                .map(wrong -> wrongSize(application, wrong.topic(), wrong.partitions(), wrong.needed(), since));
     }
 
     /** Returns whether the leader has exited or started over. A leader that is merely slow does neither. */
@@ -90,31 +118,27 @@ final class PartitionCountDiagnosis {
      * Finds input topics that may be joined although their partition counts differ. The leader checks joined topics
      * before it describes any changelog. The proxy cannot see which of the inputs are joined.
      */
-    private static Optional<Problem> joinedTopics(
-            Application application, List<Size> sources, List<Size> described, Instant since) {
-        List<Size> inputs = sources.stream()
-                .filter(source -> !application.isInternal(source.topic()))
-                .toList();
-        boolean neverWorked =
-                inputs.stream().anyMatch(input -> input.whenAssigned().orElse(0) != input.partitions());
-        if (!described.isEmpty()
-                || !neverWorked
+    private static Optional<Problem> joinedTopics(Application application, Attempt attempt, Instant since) {
+        if (!attempt.described.isEmpty()
                 || application.membership().isPlainConsumer()
-                || inputs.stream().map(Size::partitions).distinct().count() < 2
                 || !DiagnosisTimeouts.HEARTBEAT.hasPassed(since, application.observed())) {
             return Optional.empty();
         }
-        List<String> counts = inputs.stream()
-                .map(input -> input.topic() + " has " + input.partitions())
+        return attempt.topology.unequalJoin(attempt.now, attempt.whenAssigned).map(join -> unequalInputs(join, since));
+    }
+
+    private static Problem unequalInputs(Obstacle.UnequalJoin join, Instant since) {
+        List<String> counts = join.partitions().entrySet().stream()
+                .map(input -> input.getKey() + " has " + input.getValue())
                 .toList();
-        return Optional.of(Problem.of(
+        return Problem.of(
                 Problem.Kind.PARTITION_MISMATCH,
                 "inputs",
                 "The assignment fails, and the inputs have different numbers of partitions",
                 FindingText.of("The application stops while it assigns its tasks, and " + HumanReadable.names(counts)
                                 + ". That is the cause if its log has a TopologyException about them.")
                         .then(JOIN_ADVICE),
-                since));
+                since);
     }
 
     /** Names the inputs that have the needed number of partitions, or all inputs if no count is that recent. */
@@ -169,7 +193,9 @@ final class PartitionCountDiagnosis {
     }
 
     private static FindingText afterRun(Application application, int partitions, List<Integer> needed) {
+        Set<String> inputs = application.topicUse().inputs();
         FindingText cause = application.topicUse().sizes().stream()
+                .filter(size -> inputs.contains(size.topic()))
                 .filter(input -> input.whenAssigned().orElse(0) == partitions && input.partitions() != partitions)
                 .findFirst()
                 .map(input -> FindingText.of(input.topic() + " has gone from " + partitions + " to "

@@ -9,7 +9,8 @@
  * <p>That the group has no classic members is named as a step. {@code group.streams.max.size} and named topologies are
  * named as not checked. A classic application already needs Read on the group, Describe on all topics, which must exist
  * and have legal names, and Create on missing internal topics. Missing client tags only cause a status, which does not
- * stop the member.
+ * stop the member. The remaining checks concern the form of the heartbeat, such as empty ids or a size for a changelog,
+ * which Kafka Streams builds itself.
  */
 @NullMarked
 package dev.topoxy.monitor.judge.protocol;

@@ -11,12 +11,14 @@ import dev.topoxy.monitor.testkit.TrafficScene;
 import dev.topoxy.monitor.testkit.TrafficScene.Instance;
 import java.util.List;
 import java.util.Optional;
+import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.Test;
 
 /** A classic leader fails. One subtopology merges {@code orders} and {@code returns}, and another reads {@code prices}. */
 class PartitionCountDiagnosisTest {
 
     private static final String CHANGELOG = "shop-totals-changelog";
+    private static final String REPARTITION = "shop-keyed-repartition";
     private static final PartialTopology TOPOLOGY = new PartialTopology(List.of(
             Subtopology.reading("0", List.of("orders", "returns"), List.of()),
             Subtopology.reading("1", List.of("prices"), List.of())));
@@ -71,6 +73,41 @@ class PartitionCountDiagnosisTest {
         assertThat(problems(Optional.empty()).get(0).text())
                 .contains("first start")
                 .doesNotContain("raise it");
+    }
+
+    @Test
+    void unequal_inputs_only_explain_a_failure_if_a_leader_would_compare_them() {
+        describe(shop.consumer, "orders", 2);
+        describe(shop.consumer, "prices", 3);
+        shop.join("orders", "prices");
+        scene.pass(30);
+        assertThat(problems(Optional.empty())).as("without a repartition topic").isEmpty();
+
+        shop.join("orders", "prices", REPARTITION);
+        scene.pass(30);
+        assertThat(problems(Optional.empty()).get(0).text()).contains("orders has 2", "prices has 3");
+
+        PartialTopology apart = new PartialTopology(List.of(
+                Subtopology.reading("0", List.of("orders"), List.of()),
+                Subtopology.reading("1", List.of("prices"), List.of(REPARTITION))));
+        assertThat(problems(Optional.of(apart)))
+                .as("in different subtopologies")
+                .isEmpty();
+    }
+
+    @Test
+    void an_output_that_has_grown_is_not_blamed() {
+        describe(shop.producer, "alerts", 2);
+        shop.write("alerts", Errors.NONE);
+        join(2, 2, 2);
+        shop.assigned();
+        describe(shop.producer, "alerts", 3);
+
+        join(4, 2, 2);
+
+        assertThat(problems(Optional.of(TOPOLOGY)).get(0).text())
+                .contains("orders has gone from 2 to 4")
+                .doesNotContain("alerts");
     }
 
     /** Lets the leader look at its inputs and at a changelog with 2 partitions. */
