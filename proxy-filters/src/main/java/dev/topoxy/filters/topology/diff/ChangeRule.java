@@ -98,7 +98,20 @@ public enum ChangeRule {
             "%d stores may have other keys",
             "Its records pass other key changes, repartition topics or stores than before, so it may mix old and"
                     + " new entries. Topoxy cannot see the keys.",
-            "Keep these steps, unless you only add `repartition()` as in docs/problems.md#an-input-has-grown."),
+            "Keep these steps."),
+
+    /**
+     * Like {@link #STORE_REKEYED}, but the records only pass a further repartition topic. That is how a store keeps its
+     * partitions while its input grows. A named key change before that topic looks the same.
+     */
+    STORE_REPARTITIONED(
+            POSSIBLE_LOSS,
+            REJECTED,
+            "%s gets its records through a new repartition topic",
+            "%d stores get their records through a new repartition topic",
+            "Topoxy cannot see whether each record still has the same key, and reaches the same partition of the store.",
+            "If you have added `repartition()` to keep the partitions of the state while an input grows, this is"
+                    + " expected, and the deployment needs `allow` once."),
 
     /**
      * A store is filled from different topics. The rule also applies if the store gains an input topic that the
@@ -243,7 +256,8 @@ public enum ChangeRule {
             "%d stores get a changelog and will start empty",
             "The new version restores this store from the changelog topic %2$s, which the running version does not"
                     + " write.",
-            "Keep the logging and `topology.optimization` of the running version."),
+            "Keep the logging and `topology.optimization` of the running version, or fill the store afterwards as in"
+                    + " docs/problems.md#rebuild-the-state."),
 
     /** A changelog or repartition topic that only the new version uses exists already, and is not empty. */
     LEFTOVER_RECORDS(

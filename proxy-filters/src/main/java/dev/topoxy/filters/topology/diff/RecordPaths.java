@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.function.Function;
+import java.util.function.Predicate;
 
 /**
  * Tells whether records reach a node, such as the writer of a state store, by the same paths in two versions of a
@@ -58,19 +59,21 @@ final class RecordPaths {
      * @param matchOf returns the same node in the other version. If the application has named the node in only one
      *     version, the generated name in the other version reveals the operator.
      * @param commonInputs the topics that both versions read, in the same order for both. Other topics are ignored.
+     * @param isRepartitionStep selects the repartition topics that count as steps
      */
     RecordPaths(
             TopologyGraph graph,
             StoreWriters writers,
             StoreWriters otherWriters,
             Function<Vertex, Optional<Vertex>> matchOf,
-            Collection<String> commonInputs) {
+            Collection<String> commonInputs,
+            Predicate<String> isRepartitionStep) {
         this.graph = graph;
         this.commonInputs = new HashMap<>();
         commonInputs.forEach(topic -> this.commonInputs.put(topic, mix(this.commonInputs.size())));
         for (Vertex vertex : graph.vertices) {
             Optional<Vertex> match = matchOf.apply(vertex);
-            if (vertex.kind == NodeKind.SOURCE && vertex.topics.stream().anyMatch(graph.internalTopics::contains)) {
+            if (vertex.kind == NodeKind.SOURCE && vertex.topics.stream().anyMatch(isRepartitionStep)) {
                 steps.put(vertex, Step.REPARTITION);
             } else if (DslOperators.changesKeys(vertex)
                     || match.filter(DslOperators::changesKeys).isPresent()) {

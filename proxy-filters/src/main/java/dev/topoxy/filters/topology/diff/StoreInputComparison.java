@@ -35,6 +35,10 @@ final class StoreInputComparison {
     private final StoreWriters writersAfter;
     private final RecordPaths pathsBefore;
     private final RecordPaths pathsAfter;
+
+    /** Like {@link #pathsAfter}, as if the records skipped the repartition topics that are new. */
+    private final RecordPaths directPathsAfter;
+
     private final boolean hasSameShape;
 
     private StoreInputComparison(TopologyGraph before, TopologyGraph after, NodeMatcher nodes) {
@@ -46,8 +50,15 @@ final class StoreInputComparison {
         common.retainAll(runningInputs);
         writersBefore = new StoreWriters(before, after, nodes::after);
         writersAfter = new StoreWriters(after, before, nodes::before);
-        pathsBefore = new RecordPaths(before, writersBefore, writersAfter, nodes::after, common);
-        pathsAfter = new RecordPaths(after, writersAfter, writersBefore, nodes::before, common);
+        pathsBefore = new RecordPaths(
+                before, writersBefore, writersAfter, nodes::after, common, before.internalTopics::contains);
+        pathsAfter = new RecordPaths(
+                after, writersAfter, writersBefore, nodes::before, common, after.internalTopics::contains);
+        Set<String> keptTopics = new HashSet<>(after.internalTopics.all());
+        boolean hasNewTopics = keptTopics.retainAll(before.internalTopics.all());
+        directPathsAfter = hasNewTopics
+                ? new RecordPaths(after, writersAfter, writersBefore, nodes::before, common, keptTopics::contains)
+                : pathsAfter;
         hasSameShape = NodeLabels.haveSameShape(before, after);
     }
 
@@ -75,9 +86,23 @@ final class StoreInputComparison {
         return size * (graph.vertices.size() + stores.size());
     }
 
+    /** How the paths of a store's records differ between the versions. */
+    private enum Paths {
+        SAME,
+        /** They only pass further repartition topics. */
+        REPARTITIONED,
+        OTHER;
+
+        static Paths of(long before, long after, long directAfter) {
+            if (before == after) {
+                return SAME;
+            }
+            return before == directAfter ? REPARTITIONED : OTHER;
+        }
+    }
+
     /** A store, and its number in what has changed upstream of its batch. */
-    private record Upstream(
-            String store, int number, boolean hasSamePaths, UpstreamChanges before, UpstreamChanges after) {
+    private record Upstream(String store, int number, Paths paths, UpstreamChanges before, UpstreamChanges after) {
 
         Set<String> oldInputs() {
             return before.inputs().of(number);
@@ -101,9 +126,14 @@ final class StoreInputComparison {
         UpstreamChanges inAfter = UpstreamChanges.of(next, old, stores);
         long[] oldPaths = pathsBefore.of(stores, writersBefore);
         long[] newPaths = pathsAfter.of(stores, writersAfter);
+        long[] directPaths = directPathsAfter.equals(pathsAfter) ? newPaths : directPathsAfter.of(stores, writersAfter);
         return IntStream.range(0, stores.size())
                 .mapToObj(number -> compare(new Upstream(
-                        stores.get(number), number, oldPaths[number] == newPaths[number], inBefore, inAfter)))
+                        stores.get(number),
+                        number,
+                        Paths.of(oldPaths[number], newPaths[number], directPaths[number]),
+                        inBefore,
+                        inAfter)))
                 .flatMap(Optional::stream)
                 .toList();
     }
@@ -123,8 +153,9 @@ final class StoreInputComparison {
         String store = upstream.store;
         List<Vertex> oldWriters = oldUsers.writers();
         List<Vertex> newWriters = newUsers.writers();
-        boolean sameWay = upstream.hasSamePaths;
         boolean losesInputs = !upstream.before.ownInputs().of(upstream.number).isEmpty();
+        boolean isRepartitioned = upstream.paths == Paths.REPARTITIONED && !losesInputs;
+        boolean sameWay = upstream.paths == Paths.SAME || isRepartitioned;
         // A topic that is new to the application is read from its beginning. A topic that the application already reads
         // continues at its committed offsets, so the store would miss the earlier records.
         boolean missesRecords =
@@ -133,7 +164,11 @@ final class StoreInputComparison {
                 || (losesInputs && (!sameWay || Collections.disjoint(upstream.oldInputs(), upstream.newInputs())));
         Set<String> moved = upstream.inEither(UpstreamChanges::moved);
         if (!(oldUsers.areKnown() && newUsers.areKnown())
-                && (hasOtherTopics || !sameWay || !moved.isEmpty() || anyGetsOtherRecords(oldUsers, newWriters))) {
+                && (hasOtherTopics
+                        || !sameWay
+                        || !moved.isEmpty()
+                        || anyGetsOtherRecords(
+                                oldUsers, newWriters, isRepartitioned ? directPathsAfter : pathsAfter))) {
             return naming(ChangeRule.STORE_WRITERS_UNKNOWN, store, oldWriters.stream(), newWriters.stream());
         }
         if (hasOtherTopics) {
@@ -148,7 +183,12 @@ final class StoreInputComparison {
         }
         Set<String> oldOperators = operators(oldWriters);
         Set<String> newOperators = operators(newWriters);
-        if (!oldOperators.isEmpty() && !newOperators.isEmpty() && Collections.disjoint(oldOperators, newOperators)) {
+        // A table can only be repartitioned as a stream.
+        boolean staysTable = isRepartitioned && oldOperators.contains("source") && newOperators.contains("toTable");
+        if (!oldOperators.isEmpty()
+                && !newOperators.isEmpty()
+                && Collections.disjoint(oldOperators, newOperators)
+                && !staysTable) {
             return Optional.of(ChangeRule.STORE_OPERATOR_CHANGED.ofStore(
                     store, String.join(", ", oldOperators), String.join(", ", newOperators)));
         }
@@ -156,14 +196,14 @@ final class StoreInputComparison {
             return Optional.of(ChangeRule.STORE_LOSES_INPUT.ofStore(
                     store, names(upstream.oldInputs()), names(upstream.newInputs())));
         }
-        return Optional.empty();
+        return isRepartitioned ? Optional.of(ChangeRule.STORE_REPARTITIONED.ofStore(store)) : Optional.empty();
     }
 
     /**
      * Compares the processors of a store one by one, because each may be the only one that writes. All together get the
      * same records as before if a join and an aggregation swap their topics. A new processor may replace any removed one.
      */
-    private boolean anyGetsOtherRecords(Users oldUsers, List<Vertex> newWriters) {
+    private boolean anyGetsOtherRecords(Users oldUsers, List<Vertex> newWriters, RecordPaths newPaths) {
         Set<Vertex> added = new HashSet<>(newWriters);
         Set<Long> pathsOfReplaced = new HashSet<>();
         for (Vertex writer : oldUsers.writers()) {
@@ -171,14 +211,14 @@ final class StoreInputComparison {
             same.ifPresent(added::remove);
             if (same.isEmpty()) {
                 pathsOfReplaced.add(pathsBefore.of(writer));
-            } else if (pathsBefore.of(writer) != pathsAfter.of(same.get())) {
+            } else if (pathsBefore.of(writer) != newPaths.of(same.get())) {
                 return true;
             }
         }
         if (pathsOfReplaced.isEmpty() || added.isEmpty()) {
             return false;
         }
-        added.forEach(writer -> pathsOfReplaced.add(pathsAfter.of(writer)));
+        added.forEach(writer -> pathsOfReplaced.add(newPaths.of(writer)));
         return pathsOfReplaced.size() > 1;
     }
 

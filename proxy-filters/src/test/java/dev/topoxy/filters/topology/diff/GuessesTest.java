@@ -307,7 +307,8 @@ class GuessesTest {
     void a_change_before_one_of_several_named_processors_is_only_a_possible_loss() {
         ClientTopology next = version(
                 Table.NAMED_AGGREGATION::build,
-                (clicks, totals) -> enrich(clicks.repartition(Repartitioned.as("spread")), totals));
+                (clicks, totals) -> enrich(
+                        clicks.selectKey((key, value) -> value).repartition(Repartitioned.as("spread")), totals));
 
         assertThat(findings(version(Table.NAMED_AGGREGATION::build, GuessesTest::enrich), next))
                 .singleElement()
