@@ -76,7 +76,8 @@ final class CautionedFindings {
                                 List.of(
                                         new ClassicLayout.Subscription(List.of("in"), 1, List.of("m1")),
                                         new ClassicLayout.Subscription(List.of("in", "more"), 1, List.of("m2"))))),
-                        shop().topology(state(Optional.of(topology("shop-old-changelog")), List.of())))
+                        shop().topology(state(Optional.of(topology("shop-old-changelog")), List.of())),
+                        shiftedOntoAnotherStore())
                 .map(Application.Builder::build)
                 .map(CautionedFindings::problem)
                 .toList();
@@ -146,17 +147,27 @@ final class CautionedFindings {
                 Optional.empty());
     }
 
-    private static PartialTopology topology(String changelog) {
+    private static Application.Builder shiftedOntoAnotherStore() {
+        String name = "shop-KSTREAM-REDUCE-STATE-STORE-000000000%d-changelog";
+        return shop().topology(new ObservedTopologyState(
+                Optional.of(topology(name.formatted(5), name.formatted(9))),
+                EARLIER,
+                Optional.of(topology(name.formatted(1), name.formatted(5))),
+                Optional.empty(),
+                List.of()));
+    }
+
+    private static PartialTopology topology(String... changelogs) {
         var subtopology = new PartialTopology.Subtopology(
                 "0",
                 List.of("in"),
                 List.of(),
                 List.of(REPARTITION),
                 List.of(),
-                List.of(changelog),
+                List.of(changelogs),
                 List.of(),
                 List.of());
-        return new PartialTopology(List.of(subtopology), List.of(changelog), true, List.of(), List.of(), true);
+        return new PartialTopology(List.of(subtopology), List.of(changelogs), true, List.of(), List.of(), true);
     }
 
     private static ObservedTopologyState state(

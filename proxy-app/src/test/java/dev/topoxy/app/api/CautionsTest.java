@@ -116,6 +116,14 @@ class CautionsTest extends AbstractApiTest {
                 .noneMatch(caution -> caution.contains("#rebuild-the-state"));
     }
 
+    @Test
+    void only_a_store_whose_name_was_reused_needs_a_rebuild_after_a_rollback() {
+        assertThat(cautionsOf(Problem.Kind.STATE_LOST))
+                .satisfiesExactly(
+                        abandoned -> assertThat(abandoned).doesNotContain("#rebuild-the-state"),
+                        reused -> assertThat(reused).contains("#rebuild-the-state"));
+    }
+
     private static List<String> cautionsOf(Problem.Kind kind) {
         return CautionedFindings.problems().stream()
                 .filter(problem -> problem.kind() == kind)

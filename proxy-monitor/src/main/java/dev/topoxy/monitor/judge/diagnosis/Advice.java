@@ -98,7 +98,7 @@ final class Advice {
         if (application.offsets().isShareGroup()) {
             return "add consumers";
         } else if ((tasks > 0 ? tasks : own.size()) < 2) {
-            return "use a topic with more partitions, because a further instance would get none";
+            return "ask `topoxy topic --partitions` for a safe way to more partitions, because a further instance would get none";
         } else if (isPlain
                 && own.stream().map(PartitionOffsets::topic).distinct().count() == own.size()) {
             return "spread its " + own.size() + " topics over several consumers, which the range assignor does not do";

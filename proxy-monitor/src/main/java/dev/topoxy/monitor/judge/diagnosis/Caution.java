@@ -20,6 +20,8 @@ public enum Caution {
     NEW_DISK("A new disk loses the records that no other replica has."),
     SHIFTED_STORE("A store whose generated name has shifted starts empty."),
     OLD_STATE("What the new version has processed is missing in the old state."),
+    MIXED_STATE("A store whose name has passed to another store stays wrong, because both have written its changelog."
+            + " Only docs/problems.md#rebuild-the-state repairs it, which does not suit all topologies."),
     ACL_PREFIX("Check first that nobody else has names that start with `%s-`: the command opens them to this user."),
     ACL_LOCKOUT("If the brokers set `allow.everyone.if.no.acl.found`, the command skips ACLs that could lock"
             + " others out. If that setting is false, set `ALLOW_EVERYONE=false`."),

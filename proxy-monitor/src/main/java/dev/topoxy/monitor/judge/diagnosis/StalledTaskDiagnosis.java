@@ -79,7 +79,8 @@ public final class StalledTaskDiagnosis {
         FindingText text = FindingText.of("The task for partition " + input.partition() + " of " + input.topic()
                         + " cannot start, because it restores a table from that partition of " + stall.topic()
                         + ", which does not exist.")
-                .nextStep("A table needs as many partitions as the topics that it is joined or merged with.")
+                .nextStep("A table needs as many partitions as the topics that it is joined or merged with. If one of"
+                        + " them has grown, see docs/problems.md#an-input-has-grown.")
                 .caution(Caution.ADD_PARTITIONS);
         return Problem.of(Problem.Kind.PARTITION_MISMATCH, stall.topic(), title, text, since)
                 .inTopic(stall.topic())

@@ -125,7 +125,11 @@ final class TopologyDiagnosis {
                 .nextStep("To get it back, deploy the previous version, or give each store its old name.")
                 .caution(Caution.OLD_STATE)
                 .detail(stores.renamed().isEmpty() ? "" : NAME_OPERATORS);
-        return Optional.of(problem("the state of " + HumanReadable.plural(left.size(), "store"), text, since));
+        boolean isMixed = stores.renamed().stream().map(Renaming::after).anyMatch(left::contains);
+        return Optional.of(problem(
+                "the state of " + HumanReadable.plural(left.size(), "store"),
+                isMixed ? text.caution(Caution.MIXED_STATE) : text,
+                since));
     }
 
     private static Optional<Problem> repartitionTopics(NameChanges topics, Instant since) {
