@@ -122,6 +122,7 @@ public final class Diagnosis {
      */
     public static boolean isWorking(Application application) {
         return !application.hasRecentGap()
+                && application.restores().unconfirmedTables().isEmpty()
                 && (ApplicationState.of(application) == ApplicationState.BETWEEN_RUNS
                         || (runs(application) && application.offsets().isKeepingUp()));
     }
