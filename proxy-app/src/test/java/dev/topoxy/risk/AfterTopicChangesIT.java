@@ -24,6 +24,7 @@ import java.util.Map;
 import java.util.Properties;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewPartitions;
 import org.apache.kafka.clients.admin.OffsetSpec;
@@ -62,6 +63,7 @@ class AfterTopicChangesIT {
 
     private KafkaCluster cluster;
     private Admin admin;
+    private Supplier<ProxyProcess> newProxy;
     private ProxyProcess proxy;
 
     @BeforeEach
@@ -82,7 +84,8 @@ class AfterTopicChangesIT {
                     listen: %s
                     topology.description: {group.streams.topology.description.class: memory}
                 """.formatted(adminPort, cluster.bootstrap(), listen));
-        proxy = ProxyProcess.withConfig(config, listen, directory.resolve("topoxy.log"));
+        newProxy = () -> ProxyProcess.withConfig(config, listen, directory.resolve("topoxy.log"));
+        proxy = newProxy.get();
     }
 
     @AfterEach
@@ -99,17 +102,11 @@ class AfterTopicChangesIT {
         String table = id + "-table";
         cluster.createTopics(2, id + "-in", table);
         send(table, "old");
-        Consumer<StreamsBuilder> lookUp = builder -> builder.<String, String>stream(id + "-in")
-                .join(
-                        builder.<String, String>globalTable(table),
-                        (key, value) -> key,
-                        (value, row) -> value + " " + row)
-                .foreach(results::put);
+        Consumer<StreamsBuilder> lookUp = lookUp(id, table);
         StreamsApp first = start(id, "streams", lookUp);
         send(id + "-in", "first");
         awaitResults("first old");
-        await().ignoreExceptions()
-                .until(() -> application(id).path("status").asText().equals("healthy"));
+        awaitStatus(id, "healthy");
 
         grow(table, 4);
         send(table, "new");
@@ -124,6 +121,71 @@ class AfterTopicChangesIT {
         awaitResults("third new");
         await().untilAsserted(() ->
                 assertThat(application(id).path("problems").toString()).doesNotContain(table));
+    }
+
+    @Test
+    void a_global_table_that_has_grown_while_the_proxy_was_down_is_not_healthy() throws Exception {
+        String grown = "after-unseen";
+        String idle = "after-idle";
+        for (String id : List.of(grown, idle)) {
+            cluster.createTopics(2, id + "-in", id + "-table");
+            start(id, "streams", lookUp(id, id + "-table"));
+            send(id + "-in", "any");
+        }
+        awaitStatus(grown, "healthy");
+        awaitStatus(idle, "healthy");
+
+        proxy.close();
+        grow(grown + "-table", 4);
+        proxy = newProxy.get();
+
+        awaitStatus(idle, "healthy");
+        await().untilAsserted(() -> assertThat(application(grown).toString())
+                .contains("not seen to read the last partition of " + grown + "-table"));
+        assertThat(application(grown).path("status").asText()).isEqualTo("unknown");
+        assertThat(application(idle).path("status").asText()).isEqualTo("healthy");
+    }
+
+    @Test
+    void a_global_table_whose_topic_was_created_again_is_named() throws Exception {
+        String id = "after-recreation";
+        String table = id + "-table";
+        cluster.createTopics(2, id + "-in", table);
+        send(table, "old");
+        StreamsApp app = start(id, "streams", lookUp(id, table));
+        send(id + "-in", "first");
+        awaitStatus(id, "healthy");
+
+        admin.deleteTopics(List.of(table)).all().get();
+        await().ignoreExceptions().untilAsserted(() -> cluster.createTopics(2, table));
+        await().until(() -> app.streams().state() == KafkaStreams.State.ERROR);
+        send(id + "-in", "second");
+
+        awaitProblem(id, table + " was deleted and created again");
+    }
+
+    @Test
+    void a_global_store_keeps_the_rows_of_its_former_topic() throws Exception {
+        String id = "after-move";
+        cluster.createTopics(2, id + "-in", id + "-old", id + "-empty");
+        send(id + "-old", "old");
+        StreamsApp first = start(id, "streams", lookUp(id, id + "-old"));
+        first.awaitRunning();
+        first.close();
+
+        start(id, "streams", lookUp(id, id + "-empty"));
+        send(id + "-in", "joins");
+
+        awaitResults("joins old");
+    }
+
+    private Consumer<StreamsBuilder> lookUp(String id, String table) {
+        return builder -> builder.<String, String>stream(id + "-in")
+                .join(
+                        builder.<String, String>globalTable(table, Materialized.as("rows")),
+                        (key, value) -> key,
+                        (value, row) -> value + " " + row)
+                .foreach(results::put);
     }
 
     @Test
@@ -248,6 +310,13 @@ class AfterTopicChangesIT {
 
     private void awaitResults(String expected) {
         await().untilAsserted(() -> assertThat(results.values()).hasSize(KEYS).containsOnly(expected));
+    }
+
+    private void awaitStatus(String id, String status) {
+        await().ignoreExceptions()
+                .untilAsserted(() -> assertThat(application(id).path("status").asText())
+                        .as("%s", application(id))
+                        .isEqualTo(status));
     }
 
     private void awaitProblem(String id, String... words) {
