@@ -195,9 +195,18 @@ final class ExpiryRules {
                 .evidence(
                         "After that, the application starts where auto.offset.reset says. By default, it processes all input again,"
                                 + " on top of the state that it has kept.")
-                .nextStep("Start it in time, raise offsets.retention.minutes on the brokers, or"
-                        + " save the offsets. The command only prints them.");
-        ShellCommand command = goesByCommits ? ShellCommand.SHOW_STREAMS_OFFSETS : ShellCommand.SHOW_OFFSETS;
-        return Risk.of(Kind.OFFSETS_EXPIRE, title, text).by(deadline).withCommand(command, application.name());
+                .nextStep(
+                        "Start it in time, raise offsets.retention.minutes on the brokers, or" + " save the offsets.");
+        Risk risk = Risk.of(Kind.OFFSETS_EXPIRE, title, text).by(deadline);
+        // The tool for streams groups leaves out repartition topics, whose records the stores would then get twice.
+        if (goesByCommits
+                && application.offsets().partitions().stream().anyMatch(each -> application.isInternal(each.topic()))) {
+            return risk.adding(FindingText.EMPTY.nextStep(
+                    "To include those of its repartition topics, see docs/risks.md#offsets_expire."));
+        }
+        return risk.adding(FindingText.EMPTY.nextStep("The command only prints them."))
+                .withCommand(
+                        goesByCommits ? ShellCommand.SHOW_STREAMS_OFFSETS : ShellCommand.SHOW_OFFSETS,
+                        application.name());
     }
 }

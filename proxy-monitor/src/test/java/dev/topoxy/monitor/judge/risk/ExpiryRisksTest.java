@@ -81,6 +81,20 @@ class ExpiryRisksTest extends RiskFixture {
         assertThat(lossesAhead(shop)).hasSize(problems);
     }
 
+    @ParameterizedTest
+    @CsvSource({"STREAMS, in, true", "STREAMS, shop-keyed-repartition, false", "CLASSIC, shop-keyed-repartition, true"})
+    void a_command_to_save_the_offsets_is_only_offered_if_it_prints_all(
+            Protocol protocol, String topic, boolean isOffered) {
+        brokers.configs.put(topic, config("retention.ms=-1"));
+        Application.Builder shop = classic("shop")
+                .membership(members(protocol, List.of()).withoutMembers())
+                .offsets(Offsets.group(Offsets.partition(topic, 0, 1, 1, NOW.minusSeconds(90), NOW)));
+
+        assertThat(report(shop).risks())
+                .singleElement()
+                .satisfies(risk -> assertThat(risk.command().isPresent()).isEqualTo(isOffered));
+    }
+
     @Test
     void the_size_of_a_tiered_topic_is_not_taken_from_its_local_part() {
         brokers.configs.put("in-shop", config("retention.bytes=1000000000 remote.storage.enable=true"));
