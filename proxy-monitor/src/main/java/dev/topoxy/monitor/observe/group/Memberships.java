@@ -138,11 +138,16 @@ final class Memberships {
 
     /**
      * Returns false for workers of Kafka Connect and the like, and for classic heartbeats until their group is
-     * identified.
+     * identified. A rejection cannot wait for that, because the client may not try again.
      */
     boolean isFromConsumer(MemberEvent event) {
-        return event.origin().protocol() != Protocol.CLASSIC
-                || peek(event.origin().groupId()).map(Entry::isListed).orElse(event instanceof MemberEvent.Rejected);
+        if (event.origin().protocol() != Protocol.CLASSIC) {
+            return true;
+        }
+        Optional<Entry> group = peek(event.origin().groupId());
+        return event instanceof MemberEvent.Rejected
+                ? group.filter(known -> known.isForeign).isEmpty()
+                : group.filter(Entry::isListed).isPresent();
     }
 
     private void accepted(Accepted event, Instant now) {

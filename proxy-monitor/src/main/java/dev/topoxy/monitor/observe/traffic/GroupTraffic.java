@@ -268,12 +268,13 @@ final class GroupTraffic {
         }
     }
 
-    /** Returns whether an instance at the address of a failure has joined after a time. */
-    synchronized boolean hasJoinedAfter(Failure failure, Instant time) {
+    /** Returns whether a client of the same kind, at the address of a failure, has joined after a time. */
+    synchronized boolean hasJoinedAfter(ClientName client, Failure failure, Instant time) {
         return heartbeats().stream()
                 .anyMatch(
                         each -> each.source().address().equals(failure.source().address())
-                                && each.joined().isAfter(time));
+                                && each.joined().isAfter(time)
+                                && ClientName.of(each.clientId()).isStreams() == client.isStreams());
     }
 
     /**

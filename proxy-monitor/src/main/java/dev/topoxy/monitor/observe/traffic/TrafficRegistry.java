@@ -210,7 +210,7 @@ final class TrafficRegistry {
         Instant after = failure.last().plus(failure.withholdsTopic() ? BEFORE_JOIN : Duration.ZERO);
         return attribution.groups(ClientAttribution.Key.of(Match.SAME_HOST, client, failure.source())).stream()
                 .map(groups::get)
-                .anyMatch(group -> group != null && group.hasJoinedAfter(failure, after));
+                .anyMatch(group -> group != null && group.hasJoinedAfter(client, failure, after));
     }
 
     /**
