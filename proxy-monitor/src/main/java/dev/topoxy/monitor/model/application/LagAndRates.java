@@ -5,9 +5,12 @@ import dev.topoxy.monitor.observe.offset.ObservedOffsets;
 import dev.topoxy.monitor.observe.telemetry.ApplicationMetrics.Direction;
 import dev.topoxy.monitor.observe.telemetry.ApplicationMetrics.Flow;
 import dev.topoxy.monitor.observe.telemetry.ApplicationMetrics.Lag;
+import java.util.List;
 import java.util.OptionalDouble;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /**
  * Computes an application's lag and its records per second for a selection of its topics. Each number comes from the
@@ -84,9 +87,22 @@ public final class LagAndRates {
         if (isInternal && offsets.arrivingPerSecond().isPresent()) {
             return offsets.arrivingPerSecond();
         }
-        boolean lacksSink = application.metrics().flows().stream()
-                .anyMatch(flow -> isSelected(flow, direction) && flow.records().isEmpty());
-        return lacksSink ? OptionalDouble.empty() : reportedRate(direction);
+        return reportsAllWrites() ? reportedRate(direction) : OptionalDouble.empty();
+    }
+
+    /**
+     * Returns whether the metrics have a rate for each sink, and for each topic that grows by the application's writes.
+     * Clients report no topic that their topology does not name, such as one that a sink chooses for each record.
+     */
+    private boolean reportsAllWrites() {
+        List<Flow> sinks = application.metrics().flows().stream()
+                .filter(flow -> isSelected(flow, Direction.PRODUCED))
+                .toList();
+        Set<String> reported = sinks.stream().map(Flow::topic).collect(Collectors.toSet());
+        return sinks.stream().allMatch(flow -> flow.records().isPresent())
+                && offsets.outputs().stream()
+                        .filter(output -> topics.test(output.topic()) && output.perSecond() > 0)
+                        .allMatch(output -> reported.contains(output.topic()));
     }
 
     private OptionalDouble reportedRate(Direction direction) {
