@@ -216,7 +216,12 @@ record GroupApi(ClusterLookup clusters, Drawings drawings, Supplier<List<String>
         String id = request.argument("group");
         return clusters.groups(request)
                 .partialTopology(id)
-                .map(topology -> PartialDiagram.of(topology, id))
+                .map(topology -> PartialDiagram.of(
+                        topology,
+                        id,
+                        new TopicDirectory(clusters.applications(request))
+                                .of(id)
+                                .possibleChangelogs()))
                 .orElseThrow(() -> HttpException.notFound("There is no partial topology of this group."));
     }
 }

@@ -28,6 +28,7 @@ public final class PartialDiagram {
 
     private final Diagram diagram = new Diagram();
     private final String applicationId;
+    private final Set<String> possibleChangelogs;
     private final Map<String, Integer> frames = new HashMap<>();
 
     /**
@@ -39,12 +40,18 @@ public final class PartialDiagram {
     /** True while the earlier of two versions is being drawn. Only the removed parts of that version are added. */
     private boolean isEarlier;
 
-    private PartialDiagram(String applicationId) {
+    private PartialDiagram(String applicationId, Set<String> possibleChangelogs) {
+        this.possibleChangelogs = possibleChangelogs;
         this.applicationId = applicationId;
     }
 
-    public static Diagram of(PartialTopology topology, String applicationId) {
-        return new PartialDiagram(applicationId).draw(topology);
+    /**
+     * Returns the diagram of a topology.
+     *
+     * @param possibleChangelogs the changelogs that may belong to another application, and so are not drawn as stores
+     */
+    public static Diagram of(PartialTopology topology, String applicationId, Set<String> possibleChangelogs) {
+        return new PartialDiagram(applicationId, possibleChangelogs).draw(topology);
     }
 
     /**
@@ -52,7 +59,7 @@ public final class PartialDiagram {
      * earlier version.
      */
     public static Diagram ofChange(PartialTopology before, PartialTopology after, String applicationId) {
-        PartialDiagram change = new PartialDiagram(applicationId);
+        PartialDiagram change = new PartialDiagram(applicationId, Set.of());
         change.mark(after, before, Mark.ADDED);
         change.mark(before, after, Mark.REMOVED);
         change.draw(after);
@@ -131,6 +138,11 @@ public final class PartialDiagram {
             return;
         }
         Frame frame = Frame.ofSubtopology(owner.subtopologyId());
+        if (possibleChangelogs.contains(topic)) {
+            Shape possible = new Shape(Kind.TOPIC, topic, "possible changelog", OptionalInt.empty(), mark);
+            diagram.line(new Line(steps(frame), diagram.shape(possible), mark, true));
+            return;
+        }
         Shape target = kind == Kind.STORE
                 ? new Shape(kind, InternalTopics.store(applicationId, topic), "", number(frame), mark)
                 : new Shape(kind, topic, kind == Kind.TOPIC ? "" : REPARTITION, OptionalInt.empty(), mark);

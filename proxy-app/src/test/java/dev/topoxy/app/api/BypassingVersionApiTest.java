@@ -51,6 +51,10 @@ class BypassingVersionApiTest extends AbstractApiTest {
 
     private void pushAndBypassReading(String input) throws Exception {
         push("shop", new Uuid(1, 1), Described.small("orders", "p", "s", "out"));
+        bypassReading(input);
+    }
+
+    private void bypassReading(String input, String... changelogsByName) {
         Instant later = Instant.now().plusSeconds(1);
         Membership members = new Membership(
                 List.of(Member.builder("member", "client", "10.0.0.1", later).build()),
@@ -61,6 +65,9 @@ class BypassingVersionApiTest extends AbstractApiTest {
                 Optional.empty());
         var topology =
                 new PartialTopology(List.of(PartialTopology.Subtopology.reading("0", List.of(input), List.of())));
+        if (changelogsByName.length > 0) {
+            topology = new PartialTopology(topology.subtopologies(), List.of(), false, List.of(), List.of(), true);
+        }
         direct = Optional.of(new DiscoveredGroup(
                 later,
                 members,
@@ -68,7 +75,7 @@ class BypassingVersionApiTest extends AbstractApiTest {
                 Optional.empty(),
                 Optional.of(topology),
                 List.of(input),
-                List.of()));
+                List.of(changelogsByName)));
         model.diagnose();
     }
 
@@ -98,5 +105,23 @@ class BypassingVersionApiTest extends AbstractApiTest {
 
         assertThat(state()).isEqualTo("stored");
         assertThat(change.findValuesAsText("outcome")).containsExactly("unknown");
+    }
+
+    @Test
+    void a_changelog_whose_name_also_fits_a_longer_id_is_not_taken_for_a_store() throws Exception {
+        String generated = "KSTREAM-REDUCE-STATE-STORE-0000000001";
+        bypassReading(
+                "orders", "shop-totals-changelog", "shop-eu-totals-changelog", "shop-" + generated + "-changelog");
+
+        JsonNode drawing = json(groupPath("shop") + "/drawing");
+
+        assertThat(drawing.get("shapes"))
+                .extracting(shape ->
+                        shape.get("kind").asText() + " " + shape.path("name").asText())
+                .contains("store totals", "store " + generated, "topic shop-eu-totals-changelog")
+                .doesNotContain("store eu-totals");
+        assertThat(drawing.get("edges").findValuesAsText("inferred")).containsOnlyOnce("true");
+        assertThat(json(CLUSTER + "/stores/eu-totals").get("users")).isEmpty();
+        assertThat(texts(json(CLUSTER + "/stores/totals").get("users"))).containsExactly("shop");
     }
 }

@@ -9,6 +9,7 @@ import dev.topoxy.filters.topology.PartialTopology;
 import dev.topoxy.filters.topology.PartialTopology.Subtopology;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 class PartialDiagramTest {
@@ -43,13 +44,13 @@ class PartialDiagramTest {
 
     @Test
     void everything_belongs_to_the_only_subtopology() {
-        assertThat(lines(PartialDiagram.of(of(List.of(READS), "counts", "a", "b"), "shop")))
+        assertThat(lines(PartialDiagram.of(of(List.of(READS), "counts", "a", "b"), "shop", Set.of())))
                 .containsExactlyInAnyOrder("in -> 0", "0 -> counts", "0 -> a", "0 -> b");
     }
 
     @Test
     void what_names_and_numbers_suggest_is_marked_as_inferred() {
-        assertThat(lines(PartialDiagram.of(of(List.of(READS, COUNTS), "counts", "out"), "shop")))
+        assertThat(lines(PartialDiagram.of(of(List.of(READS, COUNTS), "counts", "out"), "shop", Set.of())))
                 .containsExactlyInAnyOrder(
                         "in -> 0",
                         "0 ~> shop-counts-repartition",
@@ -60,7 +61,7 @@ class PartialDiagramTest {
 
     @Test
     void what_nothing_suggests_belongs_to_an_unknown_subtopology() {
-        assertThat(lines(PartialDiagram.of(of(List.of(READS, COUNTS), "other", "a", "b"), "shop")))
+        assertThat(lines(PartialDiagram.of(of(List.of(READS, COUNTS), "other", "a", "b"), "shop", Set.of())))
                 .contains("? -> other", "? -> a", "? -> b");
     }
 
@@ -76,7 +77,7 @@ class PartialDiagramTest {
                 List.of("out"),
                 List.of());
 
-        assertThat(lines(PartialDiagram.of(of(List.of(reported, COUNTS), "counts"), "shop")))
+        assertThat(lines(PartialDiagram.of(of(List.of(reported, COUNTS), "counts"), "shop", Set.of())))
                 .contains("0 -> out", "0 -> shop-counts-repartition")
                 .doesNotContain("1 ~> out");
     }

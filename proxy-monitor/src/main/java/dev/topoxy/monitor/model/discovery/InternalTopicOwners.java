@@ -50,6 +50,12 @@ public final class InternalTopicOwners {
         return name.lookingAt() ? Optional.of(name.group(1)) : Optional.empty();
     }
 
+    /** Returns whether the name of a group's changelog also fits a longer id, whose group may be gone. */
+    public static boolean mayBelongToLongerId(String group, String changelog) {
+        return InternalTopics.store(group, changelog).contains("-")
+                && !applicationInName(changelog).equals(Optional.of(group));
+    }
+
     /**
      * Returns the group that owns a topic. The longest matching id wins, so that {@code orders} does not get the topics
      * of {@code orders-eu}.

@@ -1,11 +1,13 @@
 package dev.topoxy.monitor.model.topic;
 
+import dev.topoxy.filters.topology.InternalTopics;
 import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -111,6 +113,15 @@ public record ApplicationTopics(
                 .map(Use::topic)
                 .distinct()
                 .toList();
+    }
+
+    /** Returns the topics that are named like changelogs of the application, but may be those of another one. */
+    public Set<String> possibleChangelogs() {
+        return uses.stream()
+                .filter(use -> use.role == Role.CHANGELOG && use.source == Source.GUESSED)
+                .map(Use::topic)
+                .filter(topic -> !stores.contains(InternalTopics.store(application, topic)))
+                .collect(Collectors.toSet());
     }
 
     public List<Use> usesOf(String topic) {

@@ -11,6 +11,7 @@ import dev.topoxy.filters.support.LegalTopicNames;
 import dev.topoxy.filters.topology.InternalTopics;
 import dev.topoxy.filters.topology.PartialTopology;
 import dev.topoxy.monitor.model.application.Application;
+import dev.topoxy.monitor.model.discovery.InternalTopicOwners;
 import dev.topoxy.monitor.model.topic.ApplicationTopics.Role;
 import dev.topoxy.monitor.model.topic.ApplicationTopics.Source;
 import dev.topoxy.monitor.model.topic.ApplicationTopics.Use;
@@ -287,7 +288,16 @@ public final class TopicCollector {
                         .flatMap(roles -> roles.values().stream())
                         .filter(use -> !isRefuted(use))
                         .toList(),
-                stores);
+                stores.stream().filter(this::isKnownStore).toList());
+    }
+
+    /** A store is not known to exist if only a name suggests it, and that name may be another application's. */
+    private boolean isKnownStore(String store) {
+        String changelog = InternalTopics.changelog(application, store);
+        Use use = uses.getOrDefault(changelog, Map.of()).get(Role.CHANGELOG);
+        return use == null
+                || use.source() != Source.GUESSED
+                || !InternalTopicOwners.mayBelongToLongerId(application, changelog);
     }
 
     /** Returns whether a changelog was only assumed for a store, and this version neither lists nor uses it. */
