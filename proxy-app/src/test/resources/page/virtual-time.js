@@ -63,7 +63,10 @@
     }));
   }
 
-  window.fetch = async (address, {signal} = {}) => {
+  window.fetch = async (address, {signal, method = 'GET', ...options} = {}) => {
+    if (method !== 'GET') {
+      return real.fetch(address, {signal, method, ...options});
+    }
     const path = address.replace('/events?application=', '/applications/').replace(/\/events$/, '/applications');
     proxy.requests.push(path);
     if (path !== address) {

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.topoxy.app.cli.Command;
+import dev.topoxy.app.cli.CommandException;
 import dev.topoxy.testkit.Coordinators;
 import dev.topoxy.testkit.FreePorts;
 import dev.topoxy.testkit.KafkaArtifacts;
@@ -29,6 +31,7 @@ import java.util.stream.Stream;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatResponseData;
 import org.apache.kafka.common.serialization.Serdes;
 import org.apache.kafka.streams.StreamsBuilder;
+import org.apache.kafka.streams.Topology;
 import org.apache.kafka.streams.kstream.Consumed;
 import org.apache.kafka.streams.kstream.Produced;
 import org.awaitility.Awaitility;
@@ -173,6 +176,84 @@ class EarlierReleaseIT {
         }
     }
 
+    @Test
+    void a_withdrawn_topology_is_gone_at_both_and_stays_so_when_the_earlier_one_writes() throws Exception {
+        String name = "upgrade-withdrawn";
+        Coordinators.awaitReady(cluster);
+        try (ProxyProcess earlier =
+                        startProxy(Optional.of(Path.of(System.getProperty(EARLIER))), earlierAdmin, KAFKA_STORE);
+                ProxyProcess current = startProxy(Optional.empty(), currentAdmin, KAFKA_STORE)) {
+            startApplication(name, "classic", earlier, earlierAdmin, currentAdmin);
+            Running running = applications.get(0);
+            String input = running.app.setup().topics().orders();
+            try {
+                awaitSteps(running, "observed");
+                publish(earlierAdmin, name, input, "wrong");
+                awaitSteps(running, "wrong");
+                String wrong = versions(running.atOwnProxy).at("/0/digest").asText();
+                publish(currentAdmin, name, input, "right");
+                awaitSteps(running, "right", "wrong");
+
+                command("withdraw-topology", currentAdmin, name, "--digest=" + wrong);
+                awaitSteps(running, "right");
+
+                publish(earlierAdmin, name, input, "next");
+                awaitSteps(running, "next", "right");
+                assertThat(running.atOwnProxy.group("/history").toString()).doesNotContain(wrong);
+
+                String mistyped = name + "-mistyped";
+                var atEarlier = new ShownApplication(earlierAdmin, mistyped);
+                publish(currentAdmin, mistyped, input, "wrong");
+                await("the mistyped id", () -> assertThat(versions(atEarlier)).hasSize(1));
+                String digest = versions(atEarlier).at("/0/digest").asText();
+                command("withdraw-topology", currentAdmin, mistyped, "--digest=" + digest);
+                await(
+                        "its end",
+                        () -> assertThat(atEarlier.group("").path("status").asInt())
+                                .isEqualTo(404));
+            } finally {
+                running.app.close();
+            }
+            current.stop();
+            try (ProxyProcess restarted = startProxy(Optional.empty(), currentAdmin, KAFKA_STORE)) {
+                awaitSteps(running, "next", "right");
+            }
+        }
+    }
+
+    private void publish(int admin, String group, String input, String step) throws Exception {
+        // The clients report these two steps, so a description without them would not match.
+        String source = "KSTREAM-SOURCE-0000000000";
+        var topology = new Topology()
+                .addSource(source, input)
+                .addSink("KSTREAM-SINK-0000000001", group + "-copies", source)
+                .addSink(step, group + "-copies", source);
+        Path file = Files.writeString(
+                directory.resolve(step + ".txt"), topology.describe().toString());
+        command("publish-topology", admin, group, "--running", "--topology=" + file);
+    }
+
+    private static void command(String name, int admin, String... options) throws CommandException {
+        List<String> arguments = new ArrayList<>(List.of(options));
+        arguments.add("--admin=http://127.0.0.1:" + admin);
+        Command.named(name).orElseThrow().run(arguments, Map.of());
+    }
+
+    /** Waits until both proxies have versions with these steps, newest first. A version without one is "observed". */
+    private static void awaitSteps(Running application, String... steps) {
+        await(String.join(", ", steps), () -> {
+            for (ShownApplication shown : List.of(application.atOwnProxy, application.atOtherProxy)) {
+                assertThat(versions(shown)).hasSize(steps.length);
+                for (int i = 0; i < steps.length; i++) {
+                    JsonNode version = versions(shown).get(i);
+                    assertThat(version.path("origin").asText()
+                                    + shown.group("/topology?version=" + version.path("number")))
+                            .contains(steps[i]);
+                }
+            }
+        });
+    }
+
     private static void obey(RawMember member, StreamsGroupHeartbeatResponseData response, String version)
             throws IOException {
         if (response.topologyDescriptionRequired()) {
@@ -212,7 +293,7 @@ class EarlierReleaseIT {
         String listen = "127.0.0.1:" + FreePorts.consecutive(ProxyProcess.PORTS);
         Path config = Files.writeString(
                 directory.resolve(admin + ".yaml"), """
-                admin: {listen: 127.0.0.1:%d}
+                admin: {listen: 127.0.0.1:%d, publish: anyone}
                 clusters:
                   - bootstrap.servers: %s
                     listen: %s

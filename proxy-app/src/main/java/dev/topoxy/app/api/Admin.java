@@ -159,7 +159,7 @@ public final class Admin implements AutoCloseable {
         routes.addAll(new LineageApi(clusters, drawings, heap.admin().capacity() / 4).routes());
         routes.add(new TopicApi(clusters).route());
         routes.add(new SearchApi(clusters).route());
-        routes.add(new PublishApi(clusters).route());
+        routes.addAll(new PublishApi(clusters).routes());
         routes.add(CallerApi.route());
         return routes;
     }

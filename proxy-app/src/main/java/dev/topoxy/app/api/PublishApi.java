@@ -11,24 +11,28 @@ import dev.topoxy.filters.topology.file.TopologyFile;
 import dev.topoxy.filters.topology.file.TopologyFormatException;
 import dev.topoxy.plugin.TopologyDescriptionTooLargeException;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
 import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription;
 
 /**
- * API endpoint to which users upload the output of {@code Topology#describe()}. It is for applications whose clients
- * cannot send their topology description themselves (KIP-1331).
+ * API endpoints to upload the output of {@code Topology#describe()}, and to withdraw it. They are for applications whose
+ * clients cannot send their topology description themselves (KIP-1331).
  */
 record PublishApi(ClusterLookup clusters) {
 
     /** Kafka's limit for topic names. It also limits an application id, which is the prefix of internal topic names. */
     private static final int MAX_GROUP_CHARS = 249;
 
-    Route route() {
-        return Route.post(ClusterLookup.GROUP + "/topology", Role.PUBLISH, this::publish)
-                .accepting(TopologyFile.MAX_BYTES);
+    List<Route> routes() {
+        String path = ClusterLookup.GROUP + "/topology";
+        return List.of(
+                Route.post(path, Role.PUBLISH, this::publish).accepting(TopologyFile.MAX_BYTES),
+                Route.delete(path, Role.PUBLISH, this::withdraw));
     }
 
-    private AdminResponse publish(AdminRequest request) {
+    /** Returns the catalog of a request, if it can keep a published description of the request's group. */
+    private GroupCatalog catalog(AdminRequest request) {
         GroupCatalog cluster = clusters.groups(request);
         String group = request.argument("group");
         if (group.isEmpty() || group.length() > MAX_GROUP_CHARS) {
@@ -44,6 +48,20 @@ record PublishApi(ClusterLookup clusters) {
                     409,
                     "This cluster has no store for published topologies. Set its topology plugin to file or kafka.");
         }
+        return cluster;
+    }
+
+    private AdminResponse withdraw(AdminRequest request) {
+        GroupCatalog cluster = catalog(request);
+        String digest = request.parameter("digest")
+                .orElseThrow(
+                        () -> HttpException.badRequest("Set the parameter digest to that of a published version."));
+        return AdminResponse.json(cluster.withdraw(request.argument("group"), digest));
+    }
+
+    private AdminResponse publish(AdminRequest request) {
+        GroupCatalog cluster = catalog(request);
+        String group = request.argument("group");
         if (clusters.forgetsByDefault(request)) {
             throw new HttpException(
                     409,

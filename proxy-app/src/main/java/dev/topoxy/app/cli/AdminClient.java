@@ -166,20 +166,29 @@ final class AdminClient {
      * a redirect, and for an HTML page.
      */
     HttpResponse<String> send(String path) throws CommandException {
-        return send(path, Optional.empty());
+        return send("GET", path, Optional.empty());
     }
 
     /** Sends a text to the API, and returns the body of a successful response. */
     String post(String path, String text) throws CommandException {
-        HttpResponse<String> response = send("api/v1/" + path, Optional.of(text));
+        return change("POST", path, Optional.of(text));
+    }
+
+    /** Deletes something through the API, and returns the body of a successful response. */
+    String delete(String path) throws CommandException {
+        return change("DELETE", path, Optional.empty());
+    }
+
+    private String change(String method, String path, Optional<String> text) throws CommandException {
+        HttpResponse<String> response = send(method, "api/v1/" + path, text);
         if (response.statusCode() == 405) {
             throw CommandException.failure("the proxy at " + server + " does not support this command: upgrade it");
         }
         return body(response);
     }
 
-    private HttpResponse<String> send(String path, Optional<String> text) throws CommandException {
-        HttpResponse<String> response = exchange(path, text);
+    private HttpResponse<String> send(String method, String path, Optional<String> text) throws CommandException {
+        HttpResponse<String> response = exchange(method, path, text);
         if (response.statusCode() == 401) {
             throw CommandException.failure("the admin server at " + server + " " + token.explainRejection());
         }
@@ -207,7 +216,7 @@ final class AdminClient {
                 : " denied the request: " + LogText.escape(detail);
     }
 
-    private HttpResponse<String> exchange(String path, Optional<String> body) throws CommandException {
+    private HttpResponse<String> exchange(String method, String path, Optional<String> body) throws CommandException {
         try {
             HttpRequest.Builder request =
                     HttpRequest.newBuilder(URI.create(server + path)).timeout(TIMEOUT);
@@ -216,8 +225,12 @@ final class AdminClient {
                 TlsOptions.checkEncryption(options, server, "the admin server at " + server);
                 request.header("Authorization", "Bearer " + current.get());
             }
-            body.ifPresent(text -> request.header("Content-Type", "text/plain; charset=utf-8")
-                    .POST(HttpRequest.BodyPublishers.ofString(text)));
+            if (body.isPresent()) {
+                request.header("Content-Type", "text/plain; charset=utf-8")
+                        .method(method, HttpRequest.BodyPublishers.ofString(body.get()));
+            } else if (!method.equals("GET")) {
+                request.method(method, HttpRequest.BodyPublishers.noBody());
+            }
             return http.send(request.build(), HttpResponse.BodyHandlers.ofString());
         } catch (IllegalArgumentException e) {
             throw CommandException.usage("--admin " + server + " is not a URL such as http://127.0.0.1:9190");

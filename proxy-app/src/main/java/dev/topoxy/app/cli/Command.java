@@ -50,7 +50,8 @@ public abstract class Command {
                         GroupDocumentCommand.diff(),
                         new CheckTopologyCommand(),
                         new CheckProtocolCommand(),
-                        new PublishTopologyCommand()),
+                        new PublishTopologyCommand(),
+                        new WithdrawTopologyCommand()),
                 new Category(
                         "Set up and troubleshoot",
                         new DoctorCommand(),

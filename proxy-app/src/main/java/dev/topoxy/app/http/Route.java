@@ -65,6 +65,11 @@ public record Route(
         return new Route("POST", parts(path), Access.DATA, role, SMALL_BODY_BYTES, Work.DATA, endpoint);
     }
 
+    /** Like {@link #put}, for the method DELETE. */
+    public static Route delete(String path, Role role, Endpoint endpoint) {
+        return new Route("DELETE", parts(path), Access.DATA, role, SMALL_BODY_BYTES, Work.DATA, endpoint);
+    }
+
     /** Returns a copy of this route that requires a different role. */
     public Route requiring(Role other) {
         return new Route(method, pattern, access, other, maxBodyBytes, work, endpoint);

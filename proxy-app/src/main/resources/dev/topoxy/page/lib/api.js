@@ -42,12 +42,12 @@ function whyRefused() {
   return token === accepted ? 'Your token is no longer valid. It was revoked or replaced.' : 'This token is not correct.';
 }
 
-async function request(path, signal, body) {
+async function request(path, signal, method = 'GET', body = undefined) {
   const sent = token;
   let response;
   try {
     const headers = sent === '' ? {} : {Authorization: 'Bearer ' + sent};
-    response = await fetch('api/v1/' + path, {method: body === undefined ? 'GET' : 'POST', body, signal, headers, redirect: 'manual'});
+    response = await fetch('api/v1/' + path, {method, body, signal, headers, redirect: 'manual'});
   } catch (error) {
     throw signal?.aborted ? error : new ApiError(NO_RESPONSE);
   }
@@ -86,7 +86,11 @@ export async function pollText(path, signal) {
 
 /** Sends a text, and returns the JSON of the response. */
 export async function postText(path, text) {
-  return (await request(path, undefined, text)).json();
+  return (await request(path, undefined, 'POST', text)).json();
+}
+
+export async function remove(path) {
+  await request(path, undefined, 'DELETE');
 }
 
 export async function getText(path, signal) {

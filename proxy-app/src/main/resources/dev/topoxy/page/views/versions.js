@@ -13,7 +13,7 @@ import {Drawing} from '../components/drawing/drawing.js';
 import {Icon} from '../components/icons.js';
 import {Main} from '../components/main.js';
 import {Loading, NotLoaded} from '../components/messages.js';
-import {PublishButton} from '../components/publish.js';
+import {PublishButton, WithdrawButton} from '../components/publish.js';
 import {Stage} from '../components/stage.js';
 import {Name, Sentence} from '../components/text.js';
 
@@ -235,6 +235,12 @@ export function Versions({cluster, app, params}) {
     ?? stored?.find(({number}) => number === (to?.running ?? to?.previous))
     // A version that has run has only changed what ran before it.
     ?? (stored?.includes(to) ? undefined : stored?.[0]);
+
+  function showRest() {
+    setParams({version: undefined, from: undefined});
+    source.retry();
+  }
+
   return html`
     <${Main} class="page versions">
       ${planned !== undefined && html`<${Deployment} cluster=${cluster} app=${app} />`}
@@ -247,7 +253,8 @@ export function Versions({cluster, app, params}) {
           <div>
             <h2>History</h2>
             <${History} versions=${all} group=${group} app=${app} selected=${to} />
-            ${publish}
+            ${publish}${' '}
+            <${WithdrawButton} group=${group} application=${app.application} version=${to} onWithdrawn=${showRest} />
           </div>
           <div>
             ${to === undefined

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.topoxy.app.drawing.Described;
 import dev.topoxy.filters.coordinator.version.Publication;
+import dev.topoxy.filters.coordinator.version.Withdrawal;
 import dev.topoxy.filters.topology.TopologyVersion;
 import java.net.http.HttpResponse;
 import java.util.List;
@@ -74,6 +75,7 @@ class OpenApiDocumentTest extends AbstractApiTest {
         api.checkType(ProtocolSwitch.class, "ProtocolSwitch");
         api.checkType(Diff.class, "Diff");
         api.checkType(Publication.class, "Publication");
+        api.checkType(Withdrawal.class, "Withdrawal");
         api.checkType(TopicUsers.class, "Topic");
         api.checkType(LineageApi.StoreUsers.class, "Store");
         api.checkType(LineageApi.Lineage.class, "Lineage");

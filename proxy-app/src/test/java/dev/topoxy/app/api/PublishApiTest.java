@@ -7,16 +7,23 @@ import static org.awaitility.Awaitility.await;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.sun.net.httpserver.HttpServer;
 import dev.topoxy.app.cli.Command;
+import dev.topoxy.app.cli.CommandException;
 import dev.topoxy.app.config.admin.AdminAccess;
 import dev.topoxy.app.config.admin.AdminAccess.Publish;
 import dev.topoxy.app.config.admin.AdminConfig;
 import dev.topoxy.app.drawing.Described;
+import dev.topoxy.filters.coordinator.version.TopologySummaryCache;
 import dev.topoxy.filters.deploy.TopologyChanges;
 import dev.topoxy.filters.description.store.DescriptionVersion;
+import dev.topoxy.filters.description.store.GroupDocumentJson;
 import dev.topoxy.filters.description.store.ObservedHistory;
+import dev.topoxy.filters.description.store.TopologyHistory;
 import dev.topoxy.filters.testkit.TestClient;
 import dev.topoxy.filters.topology.PartialTopology;
 import dev.topoxy.filters.topology.TopologyVersion;
+import dev.topoxy.monitor.StubbedModel;
+import dev.topoxy.monitor.observe.telemetry.LiveMetrics;
+import dev.topoxy.monitor.testkit.Clocks;
 import dev.topoxy.monitor.testkit.Heartbeats;
 import java.io.ByteArrayInputStream;
 import java.io.InputStream;
@@ -30,7 +37,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -40,6 +49,8 @@ import org.apache.kafka.common.message.StreamsGroupHeartbeatResponseData;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Publishes descriptions through the API and the command line, for a client that cannot push them. */
 class PublishApiTest extends AbstractApiTest {
@@ -62,6 +73,16 @@ class PublishApiTest extends AbstractApiTest {
                 Sink: sink (topic: out)
                   <-- %2$s
             """.formatted(input, step);
+    }
+
+    /** The timeline only has the versions of the last day, so the model needs the clock of the store. */
+    @Override
+    StubbedModel.Running startModel(TopologyHistory history, LiveMetrics metrics) {
+        return new StubbedModel(registry, Clocks.wall(InstantSource.system()))
+                .streams(streams)
+                .store(history, MAX_DESCRIPTION_BYTES, new TopologySummaryCache(heap.admin(), throttle))
+                .deployments(name -> deployment, name -> allowedChanges)
+                .start();
     }
 
     @BeforeEach
@@ -324,5 +345,121 @@ class PublishApiTest extends AbstractApiTest {
         } finally {
             application.stop(0);
         }
+    }
+
+    private String publishRunning(String group, String text) throws Exception {
+        await().pollDelay(Duration.ofMillis(2)).until(() -> true);
+        String digest = MAPPER.readTree(
+                        post(group + "/topology?running=true", text).body())
+                .get("digest")
+                .textValue();
+        model.diagnose();
+        return digest;
+    }
+
+    private HttpResponse<String> withdraw(String group, String digest) throws Exception {
+        return http.send(
+                HttpRequest.newBuilder(URI.create("http://" + listen + group + "/topology?digest=" + digest))
+                        .DELETE()
+                        .build(),
+                HttpResponse.BodyHandlers.ofString());
+    }
+
+    private List<String> versionEvents() throws Exception {
+        return json("/api/v1/clusters/main/applications/old/timeline").findParents("type").stream()
+                .filter(event -> event.get("type").asText().equals("version"))
+                .map(event -> event.get("title").asText())
+                .toList();
+    }
+
+    private String stored(String group) {
+        return store.document(group)
+                .map(document -> new String(GroupDocumentJson.write(document), StandardCharsets.UTF_8))
+                .orElse("");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"wrong right", "right wrong", "right wrong right", "wrong right wrong"})
+    void a_withdrawn_description_was_no_deployment(String pasted) throws Exception {
+        model.diagnose();
+        String started = json(OLD + "/history").at("/versions/0/storedAt").textValue();
+        Map<String, String> digests = new HashMap<>();
+        for (String step : pasted.split(" ", -1)) {
+            digests.put(step, publishRunning(OLD, text("in", step)));
+        }
+        assertThat(versionEvents()).hasSizeGreaterThan(1);
+
+        assertThat(withdraw(OLD, digests.getOrDefault("wrong", "")).body()).contains("true");
+        model.diagnose();
+
+        assertThat(stored("old")).doesNotContain("wrong");
+        assertThat(get(OLD + "/topology.txt").body()).contains("Processor: right");
+        assertThat(json(OLD + "/history").get("versions").findValuesAsText("storedAt"))
+                .containsExactly(started);
+        assertThat(json("/api/v1/clusters/main/versions").findValuesAsText("event"))
+                .containsExactly("deployed");
+        assertThat(versionEvents()).containsExactly("Topoxy first saw version 1.");
+    }
+
+    @Test
+    void a_version_that_has_run_keeps_its_topics_and_time_without_its_description() throws Exception {
+        String wrong = publishRunning(OLD, text("in", "wrong"));
+        streams.learn(new TopologyVersion("old", 1, new Uuid(8, 8)));
+        runs("old", "other");
+        model.diagnose();
+        List<String> times = json(OLD + "/history").findValuesAsText("storedAt");
+
+        withdraw(OLD, wrong);
+
+        assertThat(stored("old")).doesNotContain("wrong");
+        assertThat(json(OLD + "/history").findValuesAsText("origin")).containsExactly("observed", "observed");
+        assertThat(json(OLD + "/history").findValuesAsText("storedAt")).isEqualTo(times);
+        assertThat(versionEvents()).hasSize(2);
+    }
+
+    @Test
+    void nothing_is_left_of_a_description_for_an_application_that_topoxy_has_never_seen() throws Exception {
+        String group = groupPath("unseen");
+        String wrong = publishRunning(group, text("foreign-input", "step"));
+        String right = publishRunning(group, RUNNING);
+
+        withdraw(group, wrong);
+        assertThat(stored("unseen")).contains(right).doesNotContain("foreign");
+
+        withdraw(group, right);
+        assertThat(get(group).statusCode()).isEqualTo(404);
+        assertThat(stored("unseen")).isEmpty();
+    }
+
+    @Test
+    void only_a_publisher_can_withdraw_and_only_what_was_published() throws Exception {
+        push("new", new Uuid(1, 1), Described.small("in", "pushed", "store", "out"));
+        for (String group : List.of(OLD, groupPath("new"))) {
+            String digest = json(group + "/history").at("/versions/0/digest").textValue();
+            assertThat(withdraw(group, digest).body()).contains("false");
+            assertThat(json(group + "/history").get("versions")).hasSize(1);
+        }
+        String digest = publishRunning(OLD, RUNNING);
+        allow(Publish.AUTHORIZED);
+        assertThat(withdraw(OLD, digest).statusCode()).isEqualTo(403);
+        assertThat(stored("old")).contains(digest);
+    }
+
+    @Test
+    void the_command_lists_the_published_topologies_and_withdraws_one() throws Exception {
+        assertThatThrownBy(() -> command("withdraw-topology", Map.of())).hasMessageContaining("no published topology");
+        String right = publishRunning(OLD, RUNNING).substring(0, 12);
+        String wrong = publishRunning(OLD, text("foreign-input", "step")).substring(0, 12);
+
+        for (String[] options : List.of(new String[0], new String[] {"--digest", "none"})) {
+            assertThatThrownBy(() -> command("withdraw-topology", Map.of(), options))
+                    .isInstanceOfSatisfying(
+                            CommandException.class,
+                            e -> assertThat(e.output())
+                                    .containsSubsequence(wrong, "not running yet", right, "version 1"));
+        }
+        assertThat(command("withdraw-topology", Map.of(), "--digest", wrong)).startsWith("Withdrew");
+
+        assertThat(stored("old")).contains(right).doesNotContain("foreign");
     }
 }

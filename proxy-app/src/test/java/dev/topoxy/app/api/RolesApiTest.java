@@ -155,6 +155,9 @@ class RolesApiTest extends AbstractApiTest {
                 .replace("{store}", team + "-store")
                 .replace("{logger}", "dev.topoxy.app.api.LogApi")
                 .replace("{file}", "main.js");
+        if (route.method().equals("DELETE")) {
+            return List.of(url + "?digest=none");
+        }
         assertThat(url).as("This test does not know how to call the route").doesNotContain("{");
         return Stream.of(
                         "",

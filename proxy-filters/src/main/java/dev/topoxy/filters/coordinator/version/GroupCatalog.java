@@ -252,6 +252,24 @@ public final class GroupCatalog {
         }
     }
 
+    /**
+     * Removes the published description with a digest from a group's history, if the history has it. Blocks.
+     *
+     * @throws IllegalArgumentException if this catalog hides the group
+     * @throws DescriptionUnavailableException if the store fails
+     */
+    public Withdrawal withdraw(String id, String digest) {
+        if (!shows(id)) {
+            throw new IllegalArgumentException("The catalog hides the group");
+        }
+        requireLoaded();
+        try {
+            return versions.publisher().orElseThrow().withdraw(id, digest);
+        } catch (CompletionException e) {
+            throw reader.failed(e);
+        }
+    }
+
     /** Returns the stored version that is running, or that ran last. Does not block. */
     public Optional<CurrentVersion> current(String id) {
         return summary(id).flatMap(versions::current);

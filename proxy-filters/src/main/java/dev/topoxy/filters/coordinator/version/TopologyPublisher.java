@@ -17,7 +17,7 @@ import java.util.Set;
 import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription;
 
 /**
- * Stores a topology description that a build pipeline or a user has published through the admin API. Publishing is for
+ * Stores or withdraws a topology description that a build pipeline or a user has published. Publishing is for
  * applications whose clients cannot push a description themselves (KIP-1331). The description is added to the group's
  * topology history, and {@link RunningVersionChoice} decides whether it is shown as the running topology.
  *
@@ -65,7 +65,31 @@ record TopologyPublisher(TopologyVersions versions, TopologyHistory store, int m
                         : Publication.waiting(version.digest(), choice);
             }
         }
-        throw new DescriptionUnavailableException(
+        throw contended();
+    }
+
+    /**
+     * Removes a published description from the history. Blocks. A concurrent write of another proxy can be merged with the
+     * result and bring the description back, so this only returns once the stored history lacks it.
+     *
+     * @throws java.util.concurrent.CompletionException if the description store fails
+     */
+    Withdrawal withdraw(String groupId, String digest) {
+        for (int attempt = 0; attempt <= MAX_ATTEMPTS; attempt++) {
+            ObservedHistory before = versions.read(groupId);
+            ObservedHistory after = before.withdrawing(digest);
+            if (after.equals(before)) {
+                return new Withdrawal(attempt > 0);
+            }
+            if (versions.write(groupId, before, after)) {
+                versions.refresh(groupId, false);
+            }
+        }
+        throw contended();
+    }
+
+    private static DescriptionUnavailableException contended() {
+        return new DescriptionUnavailableException(
                 "Other proxies are changing the history of this group. Try again.", true);
     }
 

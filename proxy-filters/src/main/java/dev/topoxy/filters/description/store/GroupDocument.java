@@ -79,6 +79,24 @@ public record GroupDocument(
         return all;
     }
 
+    boolean isEmpty() {
+        return allVersions().isEmpty()
+                && rejected.isEmpty()
+                && observed.isEmpty()
+                && unknown.equals(UnknownFields.NONE);
+    }
+
+    /**
+     * Returns whether the history proves that no version became current at a time, because one without a push ran
+     * throughout. That is so at the former start of a description that was withdrawn.
+     */
+    public boolean refutesStartAt(Instant time) {
+        return time.isAfter(current().storedAt())
+                && observed.versions().stream().anyMatch(each -> each.storedAt().isBefore(time))
+                && allVersions().stream()
+                        .noneMatch(each -> !time.isBefore(each.firstStoredAt()) && !time.isAfter(each.storedAt()));
+    }
+
     /** Returns {@link #allVersions} in the order of their numbers. */
     public List<DescriptionVersion> byNumber() {
         return VersionLists.byNumber(allVersions());

@@ -503,7 +503,7 @@ public abstract class HistoryStore implements TopologyHistory, Configurable, Aut
                         .orElseGet(() -> CompletableFuture.completedFuture(null)));
     }
 
-    private CompletableFuture<Void> deleteBecause(String groupId, String reason) {
+    final CompletableFuture<Void> deleteBecause(String groupId, String reason) {
         return delete(groupId).thenRun(() -> {
             if (!reportsLocalChanges()) {
                 unregister(groupId);

@@ -63,6 +63,15 @@ public record ObservedHistory(
         return new ObservedHistory(changedAt, versions, prepend(version, published));
     }
 
+    /** Returns the history without a published description. {@link WithdrawnVersions} says what becomes of its entry. */
+    public ObservedHistory withdrawing(String digest) {
+        var rest = new ObservedHistory(
+                changedAt,
+                WithdrawnVersions.without(digest, versions),
+                published.stream().filter(each -> !each.digest().equals(digest)).toList());
+        return rest.equals(this) ? this : rest.withoutRepeats();
+    }
+
     /** Returns the history after another version has started, or an earlier one has returned. */
     public ObservedHistory withNext(DescriptionVersion version) {
         return new ObservedHistory(changedAt, prepend(version, versions), published).withoutRepeats();

@@ -37,10 +37,16 @@ record ObservedHistoryWriter(HistoryStore store, HistoryLimits limits, InstantSo
     }
 
     private CompletableFuture<Void> write(String groupId, Optional<GroupDocument> before, ObservedHistory changed) {
+        if (before.filter(document -> document.with(changed).isEmpty()).isPresent()) {
+            return store.deleteBecause(groupId, "the last one was withdrawn");
+        }
+        boolean shrinks = before.filter(
+                        document -> changed.jsonBytes() < document.observed().jsonBytes())
+                .isPresent();
         HeapShare share = store.share();
         // Reserve half of the heap budget for pushed descriptions. A push must not fail because applications that never
         // push have filled the budget.
-        if (share.used() >= share.capacity() / 2) {
+        if (!shrinks && share.used() >= share.capacity() / 2) {
             return CompletableFuture.failedFuture(StoreFullException.of(share));
         }
         Instant now = clock.instant().truncatedTo(ChronoUnit.MILLIS);

@@ -13,6 +13,8 @@ import dev.topoxy.filters.testkit.PushedBy;
 import dev.topoxy.filters.topology.PartialTopology;
 import dev.topoxy.filters.topology.PartialTopology.Subtopology;
 import dev.topoxy.plugin.PushContext;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
@@ -20,6 +22,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription;
 import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription.Source;
@@ -235,5 +238,30 @@ class ObservedHistoryTest {
 
         assertThat(VersionLists.byNumber(history.versions()))
                 .containsExactly(observed("a", 1), observed("b", 2), observed("c", 3));
+    }
+
+    @Test
+    void a_withdrawn_description_is_in_no_file_and_an_empty_history_has_none(@TempDir Path directory) throws Exception {
+        try (var store = new FileTopologyStore(HeapShare.unlimited())) {
+            store.configure(Map.of("directory", directory.toString()));
+            change(store, history -> history.withPublished(published("foreign")).withPublished(published("own")));
+
+            change(store, history -> history.withdrawing(published("foreign").digest()));
+            assertThat(contents(directory)).contains("own").doesNotContain("foreign");
+
+            change(store, history -> history.withdrawing(published("own").digest()));
+            assertThat(contents(directory)).doesNotContain("own");
+            assertThat(store.groups()).isEmpty();
+        }
+    }
+
+    private static String contents(Path directory) throws IOException {
+        StringBuilder all = new StringBuilder();
+        try (Stream<Path> files = Files.walk(directory)) {
+            for (Path file : files.filter(Files::isRegularFile).toList()) {
+                all.append(Files.readString(file));
+            }
+        }
+        return all.toString();
     }
 }

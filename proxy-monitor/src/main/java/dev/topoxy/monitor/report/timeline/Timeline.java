@@ -166,4 +166,8 @@ public record Timeline(List<TimelineEvent> events, Instant omittedUntil) {
         return new Timeline(
                 events.stream().map(event -> event.restrictedTo(visible)).toList(), omittedUntil);
     }
+
+    Timeline without(Predicate<TimelineEvent> unwanted) {
+        return new Timeline(events.stream().filter(unwanted.negate()).toList(), omittedUntil);
+    }
 }

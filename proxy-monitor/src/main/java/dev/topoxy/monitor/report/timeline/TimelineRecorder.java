@@ -1,13 +1,16 @@
 package dev.topoxy.monitor.report.timeline;
 
 import dev.topoxy.core.limit.HeapShare;
+import dev.topoxy.filters.coordinator.version.DescriptionUnavailableException;
 import dev.topoxy.filters.coordinator.version.GroupCatalog;
 import dev.topoxy.filters.description.store.GroupRecords;
+import dev.topoxy.filters.description.store.GroupSummary;
 import dev.topoxy.filters.support.TaskRunner;
 import dev.topoxy.monitor.judge.diagnosis.Problem;
 import dev.topoxy.monitor.judge.diagnosis.ProblemEvent;
 import dev.topoxy.monitor.limit.MonitorHeapParts;
 import dev.topoxy.monitor.model.application.Application;
+import dev.topoxy.monitor.report.timeline.TimelineEvent.Category;
 import dev.topoxy.monitor.report.timeline.Timelines.Entry;
 import java.time.Duration;
 import java.time.Instant;
@@ -17,6 +20,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -105,12 +109,33 @@ public final class TimelineRecorder {
         Optional<Entry> complete = store.flatMap(each -> each.complete(application.name(), kept));
         Entry current = complete.orElse(kept)
                 .after(application, versionAnd(problems, application, groups), now.minus(EVERYTHING));
+        Timeline timeline = withoutWithdrawn(current.timeline(), application.name(), groups);
         return new ApplicationTimeline(
                 now,
-                groups.isRestricted() ? current.timeline().restrictedTo(groups::shows) : current.timeline(),
+                groups.isRestricted() ? timeline.restrictedTo(groups::shows) : timeline,
                 current.lag(),
                 TimelineEvents.open(problems, now),
                 store.isPresent(),
                 store.isEmpty() || complete.isPresent());
+    }
+
+    /**
+     * Leaves out the starts of versions whose description was withdrawn. They stay in the saved timeline, because a merge
+     * with that of another proxy would add them again.
+     */
+    private static Timeline withoutWithdrawn(Timeline timeline, String name, GroupCatalog groups) {
+        Predicate<TimelineEvent> isStart = event -> event.type() == Category.VERSION;
+        if (groups.summary(name).flatMap(GroupSummary::observed).isEmpty()
+                || timeline.events().stream().filter(isStart).count() < 2) {
+            return timeline;
+        }
+        try {
+            return groups.document(name)
+                    .map(history -> timeline.without(isStart.and(
+                            event -> history.refutesStartAt(event.time()) && history.refutesStartAt(event.last()))))
+                    .orElse(timeline);
+        } catch (DescriptionUnavailableException e) {
+            return timeline;
+        }
     }
 }
