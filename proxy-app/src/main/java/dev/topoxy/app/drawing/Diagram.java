@@ -170,6 +170,12 @@ public final class Diagram {
         return List.copyOf(lines.values());
     }
 
+    /** Returns whether the diagram marks differences between two versions. */
+    boolean showsChanges() {
+        return shapes.stream().anyMatch(shape -> shape.mark != Mark.NONE)
+                || lines.values().stream().anyMatch(line -> line.mark != Mark.NONE);
+    }
+
     /** Returns a string that identifies the content. Equal diagrams have the same digest. */
     public String digest() {
         try {

@@ -33,10 +33,8 @@ final class DrawingBuilder {
 
     DrawingBuilder(Diagram diagram, String applicationId) {
         this.frames = diagram.frames();
-        List<Diagram.Shape> shapes = diagram.shapes();
-        List<Line> lines = diagram.lines();
-        Row[] rows = addElements(shapes, lines, applicationId);
-        for (Line line : lines) {
+        Row[] rows = addElements(diagram, applicationId);
+        for (Line line : diagram.lines()) {
             Row start = rows[line.from()];
             Row end = rows[line.to()];
             if (!start.element().equals(end.element())) {
@@ -50,15 +48,12 @@ final class DrawingBuilder {
      * Creates the elements. Returns an array that gives, for the number of each shape, its element and its row in that
      * element.
      */
-    private Row[] addElements(List<Diagram.Shape> shapes, List<Line> lines, String applicationId) {
+    private Row[] addElements(Diagram diagram, String applicationId) {
+        List<Diagram.Shape> shapes = diagram.shapes();
         Row[] rows = new Row[shapes.size()];
-        Set<Integer> withSuccessor = lines.stream()
-                .filter(line -> shapes.get(line.to()).kind().isStep())
-                .map(Line::from)
-                .collect(Collectors.toSet());
-        for (List<Integer> chain : StepChains.of(shapes, lines)) {
-            boolean isTerminal = !withSuccessor.contains(chain.get(chain.size() - 1));
-            Element element = Element.ofChain(chain.stream().map(shapes::get).toList(), isTerminal);
+        Set<Diagram.Shape> withLatency = stepsWithLatency(diagram);
+        for (List<Integer> chain : StepChains.of(shapes, diagram.lines())) {
+            Element element = Element.ofChain(chain.stream().map(shapes::get).toList(), withLatency);
             elements.add(element);
             for (int i = 0; i < chain.size(); i++) {
                 rows[chain.get(i)] = new Row(element, i);
@@ -76,6 +71,25 @@ final class DrawingBuilder {
             }
         }
         return rows;
+    }
+
+    /**
+     * Returns the steps beside which the web page may show a latency. Kafka Streams measures it at sources and at steps
+     * without a successor. A comparison of versions has no live numbers.
+     */
+    private static Set<Diagram.Shape> stepsWithLatency(Diagram diagram) {
+        if (diagram.showsChanges()) {
+            return Set.of();
+        }
+        List<Diagram.Shape> shapes = diagram.shapes();
+        Set<Diagram.Shape> withSuccessor = diagram.lines().stream()
+                .filter(line -> shapes.get(line.to()).kind().isStep())
+                .map(line -> shapes.get(line.from()))
+                .collect(Collectors.toSet());
+        return shapes.stream()
+                .filter(shape -> shape.kind().isStep())
+                .filter(step -> step.kind() == Diagram.Kind.SOURCE || !withSuccessor.contains(step))
+                .collect(Collectors.toSet());
     }
 
     /** Gives each element an id that stays the same if other parts of the topology change. */

@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 
 /**
  * One box in a topology diagram, with its size and its connections. The box is either a chain of consecutive topology
@@ -65,17 +66,14 @@ final class Element {
     }
 
     /**
-     * Creates the element of a chain of steps. Kafka Streams measures the latency at sources and at steps without a
-     * successor, so these get extra width, in which the web page shows it.
+     * Creates the element of a chain of steps.
      *
-     * @param isTerminal whether no step follows the chain
+     * @param withLatency the steps that get extra width, in which the web page shows their latency
      */
-    static Element ofChain(List<Shape> steps, boolean isTerminal) {
+    static Element ofChain(List<Shape> steps, Set<Shape> withLatency) {
         int width = 100;
-        for (int i = 0; i < steps.size(); i++) {
-            Shape step = steps.get(i);
-            boolean hasLatency = step.kind() != Kind.PROCESSOR || (isTerminal && i == steps.size() - 1);
-            int latency = hasLatency ? LATENCY_WIDTH : 0;
+        for (Shape step : steps) {
+            int latency = withLatency.contains(step) ? LATENCY_WIDTH : 0;
             width = Math.max(width, 29 + Label.width(ShortNames.step(step).label()) + latency + 14);
         }
         return new Element(steps, "", width, 2 * ROWS_PADDING + ROW_HEIGHT * steps.size());

@@ -54,6 +54,22 @@ class DiffDiagramTest {
         assertThat(topics(diagram(after, before), Mark.ADDED)).containsExactly("orders");
     }
 
+    @Test
+    void a_comparison_leaves_no_room_for_latencies() {
+        Topology topology = copying("orders", "copies");
+        Diagram running = TopologyDiagram.of(Described.pushed(topology.describe()));
+
+        assertThat(widthOfSteps(diagram(copying("orders", "drafts"), topology))).isLessThan(widthOfSteps(running));
+    }
+
+    private static int widthOfSteps(Diagram diagram) {
+        return Drawing.of(diagram, "orders", Integer.MAX_VALUE).shapes().stream()
+                .filter(shape -> shape.kind() == Drawing.Kind.STEPS)
+                .mapToInt(shape -> shape.area().width())
+                .max()
+                .orElseThrow();
+    }
+
     /** Returns the names of all nodes, stores and topics with a mark. */
     private static List<String> marked(Diagram diagram, Mark mark) {
         return diagram.shapes().stream()
