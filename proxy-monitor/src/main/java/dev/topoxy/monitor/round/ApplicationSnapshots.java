@@ -1,6 +1,7 @@
 package dev.topoxy.monitor.round;
 
 import dev.topoxy.core.limit.HeapShare;
+import dev.topoxy.filters.deploy.Deployment;
 import dev.topoxy.filters.support.ModelClock;
 import dev.topoxy.monitor.limit.MonitorHeapParts;
 import dev.topoxy.monitor.model.application.ActivityLog;
@@ -23,6 +24,9 @@ import dev.topoxy.monitor.observe.offset.GroupDeletion;
 import dev.topoxy.monitor.observe.offset.ObservedOffsets;
 import dev.topoxy.monitor.observe.offset.ObservedPartition;
 import dev.topoxy.monitor.observe.offset.PartitionScoped;
+import dev.topoxy.monitor.observe.traffic.Failure;
+import dev.topoxy.monitor.observe.traffic.Operation;
+import dev.topoxy.monitor.observe.traffic.RejectedClient;
 import dev.topoxy.monitor.share.checkpoint.Checkpoints;
 import dev.topoxy.monitor.share.fleet.Fleet;
 import java.time.Instant;
@@ -126,7 +130,22 @@ public final class ApplicationSnapshots {
                 fleet.whyGroupsAreMissing().or(fleet::whyGroupsAreUnobserved),
                 offsets.whyStoppedGroupsAreMissing(checkpoints, this::observedNames),
                 sources.discovered().gaps(),
-                traffic.rejectedClients());
+                traffic.rejectedClients().stream()
+                        .filter(client -> !waitsForDeployment(client))
+                        .toList());
+    }
+
+    /**
+     * Returns whether a client is an instance of a new version that waits for its deployment. The broker rejects its
+     * joins, but Topoxy responds in the broker's place, so the client gets no error.
+     */
+    private boolean waitsForDeployment(RejectedClient client) {
+        Failure.Target target = client.failure().target();
+        return target.operation() == Operation.JOIN
+                && sources.catalog().deployment(target.id()).stream()
+                        .filter(deployment -> deployment.state() == Deployment.State.WAITING)
+                        .flatMap(deployment -> deployment.newMembers().stream())
+                        .anyMatch(member -> client.isProcessOf(member.clientId()));
     }
 
     /**

@@ -13,4 +13,10 @@ import java.util.Optional;
  * @param allFailures all failures that lock the client out, including failures from before it restarted
  */
 public record RejectedClient(
-        String clientId, Failure failure, Optional<String> applicationId, List<Failure> allFailures) {}
+        String clientId, Failure failure, Optional<String> applicationId, List<Failure> allFailures) {
+
+    /** Returns whether a client with this id belongs to the same process. */
+    public boolean isProcessOf(String otherClientId) {
+        return ClientName.of(otherClientId).process().equals(clientId);
+    }
+}
