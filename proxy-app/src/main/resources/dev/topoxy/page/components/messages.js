@@ -18,9 +18,10 @@ function Countdown({until}) {
   return seconds > 0 ? `Trying again in ${age(seconds * 1000)}.` : 'Trying again.';
 }
 
-export function Loading({what}) {
+export function Loading({what, overdue}) {
   return html`
     <div class="skeleton" role="status">
+      ${overdue && html`<p>The proxy has not responded yet.</p>`}
       <i /><i /><i /><i /><i /><i />
       <span class="visually-hidden">Loading ${what}</span>
     </div>`;
@@ -40,7 +41,7 @@ export function Failure({title, source}) {
 /** What a view shows while it has no data. */
 export function NotLoaded({what, source}) {
   return source.error === undefined
-    ? html`<${Loading} what=${what} />`
+    ? html`<${Loading} what=${what} overdue=${source.overdue} />`
     : html`<${Failure} title=${`The ${what} cannot be loaded`} source=${source} />`;
 }
 

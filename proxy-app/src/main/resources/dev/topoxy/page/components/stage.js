@@ -102,10 +102,10 @@ export function Stage({drawing, notes, name, label, selected, troubled = [], onS
     camera.current = new Camera(svg.current, group.current, drawing, visible => {
       const x = Math.max(0, visible.x);
       const y = Math.max(0, visible.y);
-      view.current?.setAttribute('x', x);
-      view.current?.setAttribute('y', y);
-      view.current?.setAttribute('width', Math.max(0, Math.min(drawing.width, visible.x + visible.width) - x));
-      view.current?.setAttribute('height', Math.max(0, Math.min(drawing.height, visible.y + visible.height) - y));
+      const width = Math.max(0, Math.min(drawing.width, visible.x + visible.width) - x);
+      const height = Math.max(0, Math.min(drawing.height, visible.y + visible.height) - y);
+      Object.entries({x, y, width, height}).forEach(([key, value]) => view.current?.setAttribute(key, value));
+      view.current?.ownerSVGElement.classList.toggle('all-in-view', width === drawing.width && height === drawing.height);
     });
     start();
     let windowWidth = innerWidth;

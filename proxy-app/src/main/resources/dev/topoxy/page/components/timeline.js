@@ -6,6 +6,10 @@ import {segments} from './sparkline.js';
 import {Name} from './text.js';
 
 const MAX_INTERRUPTIONS = 8;
+
+/** Marks that are closer than this percentage of the axis would cover each other. */
+const MARK_DISTANCE = 3;
+
 const TICK_MINUTES = {10: 2, 30: 5, 60: 10};
 const REASONS = {restoring: ['restoring', ', restoring'], stuck: ['warning', ', restore stuck'], moved: ['', '']};
 
@@ -15,15 +19,17 @@ function instancesOf({cause, instances = []}) {
 }
 
 /**
- * Returns when an instance was a member: a list of `{from, to}`. It is derived from the rebalances that it caused.
+ * Returns when an instance was a member: a list of `{from, to}`. It is derived from the rebalances that it caused, and
+ * so claims nothing about the time from which they may be missing.
  *
  * @param current its members now, or undefined if it has left
  */
-function presence(name, current, rebalances, now) {
+function presence(name, current, {rebalances, rebalancesSince}, now) {
   const own = rebalances.filter(rebalance => instancesOf(rebalance).includes(name))
     .sort((a, b) => Date.parse(a.time) - Date.parse(b.time));
   const periods = [];
-  let from = own[0]?.cause === 'joined' ? undefined : -Infinity;
+  const knownSince = rebalancesSince === undefined ? -Infinity : Date.parse(rebalancesSince);
+  let from = own[0]?.cause === 'joined' ? undefined : knownSince;
   for (const {cause, time, interruptions} of own) {
     const at = Date.parse(time);
     if (cause === 'joined') {
@@ -45,6 +51,20 @@ function presence(name, current, rebalances, now) {
     });
   }
   return periods;
+}
+
+/** Returns a mark for each run of rebalances, oldest first, with the numbers of its `first` and `last` one. */
+function marksOf(newestFirst, place) {
+  const marks = [];
+  for (const {number, time} of newestFirst.toReversed()) {
+    const at = place(Date.parse(time));
+    if (at - marks.at(-1)?.at < MARK_DISTANCE) {
+      marks.at(-1).last = number;
+    } else {
+      marks.push({at, first: number, last: number});
+    }
+  }
+  return marks;
 }
 
 function Lag({history, app, start, place, tone}) {
@@ -83,7 +103,7 @@ export function Timeline({app, instances, history, minutes}) {
     .sort((a, b) => a.from - b.from);
   const step = TICK_MINUTES[minutes] * 60_000;
   const firstTick = Math.ceil(start / step) * step;
-  const ticks = Array.from({length: 7}, (_, i) => firstTick + i * step).filter(time => time < now - step / 3);
+  const ticks = Array.from({length: 7}, (_, i) => firstTick + i * step).filter(time => time < now - step / 2);
   const tone = app.problems.some(({kind}) => kind === 'falling_behind') ? 'critical' : '';
   return html`
     <div class="card timeline" role="img"
@@ -96,7 +116,7 @@ export function Timeline({app, instances, history, minutes}) {
       ${[...names].slice(0, 40).map(name => html`
         <div class="label"><b><${Name} of=${name} length=${40} /></b></div>
         <div class="track">
-          ${presence(name, members(name), app.rebalances, now).filter(({to, from}) => to > start && to > from).map(period => html`
+          ${presence(name, members(name), app, now).filter(({to, from}) => to > start && to > from).map(period => html`
             <span class="period ${period.lost ? 'lost' : period.waiting ? 'waiting' : ''}"
                 style=${span(period.from, period.to)}>${period.text}</span>`)}
         </div>`)}
@@ -121,8 +141,8 @@ export function Timeline({app, instances, history, minutes}) {
         <span style=${{'--from': '100%'}}>${clock(now)}</span>
       </div>
       <div class="events">
-        ${recent.map(({number, time}) => html`<span key=${number} style=${{'--from': place(Date.parse(time)) + '%'}}>
-          <b>${number}</b></span>`)}
+        ${marksOf(recent, place).map(({at, first, last}) => html`<span key=${first} style=${{'--from': at + '%'}}>
+          <b>${first === last ? first : first + '–' + last}</b></span>`)}
       </div>
     </div>`;
 }

@@ -1,5 +1,5 @@
 import {html, useState} from '../lib/preact.js';
-import {age, amount, plural} from '../lib/format.js';
+import {age, amount, plural, timeBehind} from '../lib/format.js';
 import {threadName} from '../lib/members.js';
 import {href} from '../lib/router.js';
 import {Estimate, Missing, unknownSince} from './amount.js';
@@ -30,7 +30,7 @@ function Lag({of, topic, since, children}) {
   return of.lag === undefined ? html`<td class="unknown" colspan="3">${unknownSince(since)}</td>` : html`
     <td class="number lag"><${Estimate} kind="lag" of=${topic} />${exact(of.lag)}</td>
     <td class="bar" aria-hidden="true">${children}</td>
-    <${Cell} value=${of.lagMs} format=${age}><${Estimate} kind="lagMs" of=${of} /></${Cell}>`;
+    <${Cell} value=${timeBehind(of)} format=${age}><${Estimate} kind="lagMs" of=${of} /></${Cell}>`;
 }
 
 function Owner({partition, app, cluster}) {

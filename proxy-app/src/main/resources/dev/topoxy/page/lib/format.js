@@ -21,6 +21,11 @@ export function tilde({estimates = []}, field) {
   return estimates.includes(field) ? '~' : '';
 }
 
+/** Returns how long the oldest record has waited. A lower bound of less than a second says nothing, and is left out. */
+export function timeBehind({lagMs, estimates = []}) {
+  return lagMs < 1000 && estimates.includes('lagMs') ? undefined : lagMs;
+}
+
 export function rate(perSecond, precise) {
   return amount(perSecond, precise) + '/s';
 }

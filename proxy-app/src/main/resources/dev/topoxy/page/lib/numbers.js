@@ -219,7 +219,7 @@ export class LineageNotes {
         // The list contains only the most urgent applications.
         return {};
       }
-      const note = app.stopped ? 'not running' : app.lag === undefined ? 'not reported' : behind(app, app);
+      const note = app.stopped ? 'not running' : app.lag === undefined ? 'lag unknown' : behind(app, app);
       return {note, status: app.status, tone: {critical: 'critical', warning: 'warning'}[app.status] ?? ''};
     }
     const {readers = []} = this.users.get(name) ?? {};

@@ -1,5 +1,5 @@
 import {html} from '../lib/preact.js';
-import {age, amount, rate} from '../lib/format.js';
+import {age, amount, rate, timeBehind} from '../lib/format.js';
 import {readable} from '../lib/names.js';
 import {href} from '../lib/router.js';
 import {Estimate} from '../components/amount.js';
@@ -61,7 +61,7 @@ function Figures({app}) {
           tone=${critical ? 'text-critical' : undefined}>
         ${growing && html` <${Icon} name="arrowUp" />`}
       </${Figure}>
-      <${Figure} name="Time behind" value=${app.lagMs} format=${age} estimate=${estimate('lagMs')} />
+      <${Figure} name="Time behind" value=${timeBehind(app)} format=${age} estimate=${estimate('lagMs')} />
       ${isStreams ? html`<${StreamsFigures} app=${app} />` : html`<${Consumers} ...${app.instances} />`}
     </dl>`;
 }

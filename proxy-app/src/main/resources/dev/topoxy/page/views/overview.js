@@ -1,5 +1,5 @@
 import {html, useState} from '../lib/preact.js';
-import {age, amount, clock, duration, listing, plural, problemTitle} from '../lib/format.js';
+import {age, amount, clock, duration, listing, plural, problemTitle, timeBehind} from '../lib/format.js';
 import {readable} from '../lib/names.js';
 import {brief} from '../lib/problems.js';
 import {href, setParams} from '../lib/router.js';
@@ -162,7 +162,7 @@ function Numbers({app, cause}) {
     <td class="number lag ${isFallingBehind(app) ? 'critical' : ''}">${value('lag', 'lag')}</td>
     <td class="number ${delayed || isFallingBehind(app) ? 'old' : ''}">
       ${delayed ? html`<span class="via">via ${readable(cause, 30)}</span> ${duration(app.oldestRecordMs)}`
-        : app.lagMs === undefined ? html`<${Missing} />` : html`<${Estimate} kind="lagMs" of=${app} />${age(app.lagMs)}`}
+        : timeBehind(app) === undefined ? html`<${Missing} />` : html`<${Estimate} kind="lagMs" of=${app} />${age(app.lagMs)}`}
     </td>
     <td class="number">${value('in', 'recordsInPerSecond')}</td>
     <td class="number">${value('out', 'recordsOutPerSecond')}</td>`;
@@ -199,7 +199,8 @@ function Row({cluster, app, cause, now}) {
       </th>
       <td class="trend" title="A sample every minute"><${Trend} app=${app} width=${112} height=${24} /></td>
       <${Numbers} app=${app} cause=${cause} />
-      <td class="number">${app.tasks ? html`<${Tasks} ...${app.tasks} />` : html`<${Missing} text="none" />`}</td>
+      <td class="number">${app.tasks ? html`<${Tasks} ...${app.tasks} />` : html`<${Missing}
+          text=${app.kind === 'streams' && !app.stopped ? 'unknown' : 'none'} />`}</td>
       <td class="number">${app.instances && html`<${Instances} ...${app.instances} />`}</td>
       <td class="description"><${DescriptionState} of=${app.topologyDescription} /></td>
       <td class="deployed"><${LastDeployment} cluster=${cluster} app=${app} now=${now} /></td>

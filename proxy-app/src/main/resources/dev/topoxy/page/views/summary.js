@@ -105,7 +105,7 @@ export function Summary({cluster, app}) {
       <div>
         <${Panel} title="Latest events" action=${toTimeline}>
           ${error !== undefined && html`<p class="remark"><${Sentence} text=${error.message} /></p>`}
-          ${events?.length === 0 && html`<p class="remark">${app.discovered ? 'No events are known.' : 'Nothing has happened in the last hour.'}</p>`}
+          ${events?.length === 0 && html`<p class="remark">Topoxy knows of no event in the last hour.</p>`}
           ${events?.length > 0 && html`<${Events} events=${events} brief />`}
         </${Panel}>
         ${app.learned !== undefined && html`

@@ -61,7 +61,7 @@ export function Timeline({cluster, app, params}) {
         <div class="list-head"><h2>Events</h2><${Filters} events=${timeline.events} current=${show} /></div>
         <section class="card days" aria-label="Events, newest first">
           ${timeline.incomplete !== undefined && html`<p class="remark"><${Sentence} text=${timeline.incomplete} /></p>`}
-          ${events.length === 0 && html`<p class="remark">Nothing has happened in this period.</p>`}
+          ${events.length === 0 && html`<p class="remark">Topoxy knows of no event in this period.</p>`}
           <${Days} events=${events} now=${Date.parse(timeline.to)} onPoint=${setPointed} />
         </section>
         <p class="footnote">

@@ -138,8 +138,8 @@ export function Topology({cluster, app, params}) {
             onClick=${() => setParams({view: 'drawing'})}>Drawing</button>
       </div>
       ${drawing === undefined && html`
-        <div class="page">${source.error === undefined ? html`<${Loading} what="topology" />` : html`<${NoDrawing}
-            source=${source} group=${group} revision=${revision}>${publish}</${NoDrawing}>`}</div>`}
+        <div class="page">${source.error === undefined ? html`<${Loading} what="topology" overdue=${source.overdue} />`
+          : html`<${NoDrawing} source=${source} group=${group} revision=${revision}>${publish}</${NoDrawing}>`}</div>`}
       ${drawing !== undefined && outlined && html`
         <div class="outline-page">
           <button class="button back" type="button" onClick=${() => setParams({view: undefined})}>

@@ -9,6 +9,7 @@ import dev.topoxy.testkit.Browser;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import org.apache.kafka.common.Uuid;
 import org.junit.jupiter.api.AfterAll;
@@ -85,6 +86,11 @@ abstract class AbstractPageTest extends AbstractApiTest {
 
     String text(String selector) {
         return browser.evaluate(textOf(selector)).textValue();
+    }
+
+    static List<String> textsOf(String selector) {
+        return texts(
+                browser.evaluate("[...document.querySelectorAll(`" + selector + "`)].map(each => each.textContent)"));
     }
 
     private static String textOf(String selector) {

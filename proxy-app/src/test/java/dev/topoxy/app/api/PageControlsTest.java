@@ -29,11 +29,6 @@ class PageControlsTest extends AbstractPageTest {
         browser.screenshot(Path.of("target", "page", name + ".png"));
     }
 
-    private static List<String> textsOf(String selector) {
-        return texts(
-                browser.evaluate("[...document.querySelectorAll(`" + selector + "`)].map(each => each.textContent)"));
-    }
-
     private static void awaitAddress(String end) {
         browser.await("decodeURIComponent(location.hash).endsWith(`" + end + "`)");
     }
@@ -165,6 +160,19 @@ class PageControlsTest extends AbstractPageTest {
             Awaitility.await(place).until(() -> isUncovered(".node.selected"));
             picture(place.contains("lineage") ? "lineage-details-phone" : "topology-details-phone");
         }
+    }
+
+    @Test
+    void the_minimap_only_covers_a_drawing_that_is_not_all_in_view() {
+        String isShown = "document.querySelector('.minimap').checkVisibility()";
+        open(SHOP + "/topology", ".drawing");
+        assertThat(browser.evaluate(isShown).booleanValue()).isFalse();
+
+        for (int i = 0; i < 4; i++) {
+            browser.click(".tools button");
+        }
+
+        browser.await(isShown);
     }
 
     @Test
