@@ -32,6 +32,9 @@
     const loading = real.fetch(path).then(async response => ({response, text: await response.text()}));
     pending.add(loading);
     const {response, text} = await loading.finally(() => pending.delete(loading));
+    if (!response.headers.get('Content-Type').includes('json')) {
+      return {ok: response.ok, status: response.status, headers: response.headers, text: async () => text};
+    }
     const data = JSON.parse(text, (key, value) => key === 'diagnosedAt' ? proxyTime(diagnosedAfter) : value);
     if (data.time !== undefined) {
       data.time = proxyTime(elapsed - elapsed % 10_000);

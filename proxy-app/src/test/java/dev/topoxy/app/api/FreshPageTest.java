@@ -8,12 +8,15 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Everything on the page follows the facts, or is marked as stale. */
@@ -24,35 +27,42 @@ class FreshPageTest extends AbstractPageTest {
     private static final String STATUS = ".live .text";
     private static final String CHECK_DELETION = ".topic-change button[type=button]";
 
+    /** Finds a function at the top level of a module, and its name. */
+    private static final Pattern FUNCTION = Pattern.compile("(?ms)(?<=^|^export )function (\\w+)\\(.*?^}");
+
+    /** Finds the code of a view or a panel, and of any other component that loads data. */
+    private static final Pattern SHOWS_DATA =
+            Pattern.compile("use(Json|Text|Events|Timeline|Results)\\(|<(aside|main|\\$\\{(Main|Panel)})");
+
     /** Each view and panel, with the element that shows one of the changes of {@link #changeFacts}. */
     enum View {
-        OVERVIEW("main", ".application-table", "newcomer", "app.js", "views/overview.js"),
-        UNMONITORED("main", ".application-table", "newcomer", "views/unmonitored.js"),
-        SEARCH("main", ".search-results ul", "newcomer", "components/search.js"),
-        SUMMARY(SHOP, ".chart-caption", "42 k at", "views/application.js", "views/summary.js"),
-        TIMELINE(SHOP + "/timeline", ".chart-caption", "42 k at", "views/timeline.js", "components/events.js"),
-        TOPOLOGY(SHOP + "/topology", ".drawing", "third", "views/topology.js"),
+        OVERVIEW("main", ".application-table", "newcomer"),
+        UNMONITORED("main", ".application-table", "newcomer"),
+        SEARCH("main", ".search-results ul", "newcomer"),
+        SUMMARY(SHOP, ".chart-caption", "42 k at"),
+        TIMELINE(SHOP + "/timeline", ".chart-caption", "42 k at"),
+        TOPOLOGY(SHOP + "/topology", ".drawing", "third"),
+        TOPOLOGY_AS_TEXT(SHOP + "/topology", ".topology pre", "third"),
         OUTLINE(SHOP + "/topology?view=outline", ".outline", "third"),
-        DETAILS(SHOP + "/topology?node=t:payments", ".details:has(.chart canvas)", "42 k", "components/details.js"),
-        MEMBERS(SHOP + "/members", ".timeline:has(.sparkline)", "42 k", "views/members.js"),
-        VERSIONS(SHOP + "/versions", ".versions:has(.drawing)", "third", "views/versions.js"),
-        LINEAGE("main/lineage", ".drawing", "newcomer", "views/lineage.js"),
+        TOPIC_DETAILS(SHOP + "/topology?node=t:payments", ".details:has(.chart canvas)", "42 k"),
+        STORE_DETAILS(SHOP + "/topology?node=s:sums", ".details", "third"),
+        STEP_DETAILS(SHOP + "/topology?node=source", ".details", "third"),
+        TASK_DETAILS(SHOP + "/topology?node=task:0_0", ".details", "17 k"),
+        MEMBERS(SHOP + "/members", ".timeline:has(.sparkline)", "42 k"),
+        VERSIONS(SHOP + "/versions", ".versions:has(.drawing)", "third"),
+        LINEAGE("main/lineage", ".drawing", "newcomer"),
         LINEAGE_APPLICATION("main/lineage?node=a:shop", ".details", "42 k"),
-        TOPIC_USERS("main/lineage?node=t:invoices", ".topic-uses", "newcomer", "components/topic-users.js"),
+        TOPIC_USERS("main/lineage?node=t:invoices", ".topic-uses", "newcomer"),
         TOPIC_CHECK("main/lineage?node=t:invoices", ".details:has(.topic-result)", "newcomer: ");
 
         private final String place;
         private final String element;
         private final String changedText;
 
-        @SuppressWarnings("ImmutableEnumChecker") // List.of is immutable.
-        private final List<String> modules;
-
-        View(String place, String element, String changedText, String... modules) {
+        View(String place, String element, String changedText) {
             this.place = place;
             this.element = element;
             this.changedText = changedText;
-            this.modules = List.of(modules);
         }
     }
 
@@ -61,6 +71,12 @@ class FreshPageTest extends AbstractPageTest {
         switch (view) {
             case SEARCH -> browser.type(".search input", "o");
             case UNMONITORED -> browser.evaluate("proxy.edit = (path, data) => ({...data, monitoringOff: true}); 0");
+            case TOPOLOGY_AS_TEXT -> {
+                browser.evaluate("""
+                    proxy.edit = path => path.endsWith('/drawing') ? {httpStatus: 503, detail: 'Too large.'} : null; 0
+                    """);
+                pass(10);
+            }
             case MEMBERS -> browser.evaluate("""
                 proxy.edit = (path, data) => data.members && {...data, members: [
                   {member: 'm1', instance: 'shop-0', state: 'running', active: [], standby: [], warmup: []}]}; 0
@@ -77,6 +93,7 @@ class FreshPageTest extends AbstractPageTest {
 
     private void changeFacts() throws Exception {
         metrics.lag(minutesAgo -> 42_000);
+        metrics.drop("0_0", 0, 17_000);
         push("newcomer", new Uuid(2, 1), Described.small("invoices", "count", "counts", "reports"));
         push("shop", new Uuid(1, 3), Described.small("payments", "third", "sums", "invoices"));
         model.diagnose();
@@ -114,32 +131,76 @@ class FreshPageTest extends AbstractPageTest {
     }
 
     @Test
-    void each_view_and_panel_is_tested_and_loads_its_data_in_the_shared_way() throws IOException {
-        List<String> shown = modulesWith("use(Json|Text|Events)\\(|<aside|<\\$\\{Main}|<main");
-        // These show no data.
-        shown.removeAll(List.of(
-                "lib/live.js", "components/lazy.js", "components/main.js", "views/login.js", "views/manual.js"));
+    void no_view_or_panel_is_left_out() throws IOException {
+        List<String> rendered = new ArrayList<>();
+        for (View view : View.values()) {
+            closePage();
+            open(view);
+            browser.evaluate("""
+                window.rendered = new Set();
+                preact.options.vnode = ({type}) => rendered.add(String(type)); 0
+                """);
+            pass(12);
+            rendered.addAll(texts(browser.evaluate("[...rendered]")));
+        }
 
-        assertThat(Stream.of(View.values()).flatMap(view -> view.modules.stream()))
-                .as("the modules that the constants of View name")
-                .containsExactlyInAnyOrderElementsOf(shown);
-        assertThat(modulesWith("\\b(fetch|getText|pollText|serverSentEvents|EventSource)\\("))
+        List<String> leftOut = new ArrayList<>();
+        modules()
+                .forEach((module, code) -> FUNCTION.matcher(code)
+                        .results()
+                        .filter(function -> SHOWS_DATA.matcher(function.group()).find())
+                        .filter(function -> !rendered.contains(function.group()))
+                        .forEach(function -> leftOut.add(module + " " + function.group(1))));
+
+        assertThat(leftOut)
+                .as("the functions that no constant of View renders")
+                .containsExactlyInAnyOrder(
+                        // Hooks, whose callers SHOWS_DATA finds.
+                        "lib/live.js useEvents",
+                        "lib/live.js useJson",
+                        "lib/live.js useText",
+                        "components/events.js useTimeline",
+                        "components/search.js useResults",
+                        // These show no data.
+                        "components/lazy.js lazy",
+                        "views/login.js Login",
+                        "views/manual.js Manual");
+    }
+
+    @Test
+    void all_data_is_loaded_in_the_shared_way() throws IOException {
+        Pattern request = Pattern.compile("\\b(fetch|getText|pollText|serverSentEvents|EventSource)\\(");
+
+        assertThat(modules().entrySet())
+                .filteredOn(module -> request.matcher(module.getValue()).find())
+                .extracting(Map.Entry::getKey)
                 .as("the shared way, and those that preload a drawing, copy a text and show the manual")
                 .containsExactlyInAnyOrder(
                         "lib/api.js", "lib/live.js", "app.js", "views/versions.js", "views/manual.js");
     }
 
-    private static List<String> modulesWith(String code) throws IOException {
-        List<String> found = new ArrayList<>();
+    /** Returns the code of each script of the page, by its path. */
+    private static Map<String, String> modules() throws IOException {
+        Map<String, String> modules = new TreeMap<>();
         try (Stream<Path> files = Files.walk(PAGE)) {
             for (Path file :
                     files.filter(each -> each.toString().endsWith(".js")).toList()) {
-                if (Pattern.compile(code).matcher(Files.readString(file)).find()) {
-                    found.add(PAGE.relativize(file).toString().replace('\\', '/'));
-                }
+                modules.put(PAGE.relativize(file).toString().replace('\\', '/'), Files.readString(file));
             }
         }
-        return found;
+        return modules;
+    }
+
+    @ParameterizedTest
+    @CsvSource({"main/lineage?node=t:invoices, /topics/", SHOP + "/topology, /drawing"})
+    void a_view_says_so_if_its_first_response_is_overdue(String place, String path) {
+        open("main", ".application-table");
+        browser.evaluate("proxy.holds = path => path.includes('%s'); location.hash = '#/%s'".formatted(path, place));
+        browser.await("proxy.requests.some(path => path.includes('" + path + "'))");
+
+        pass(14);
+
+        awaitText(".skeleton", "has not responded yet");
     }
 
     @ParameterizedTest
