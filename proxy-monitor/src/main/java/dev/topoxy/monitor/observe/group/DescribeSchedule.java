@@ -60,6 +60,11 @@ final class DescribeSchedule {
         askedAt = askedAt.equals(Instant.MIN) ? askedAt : askedAt.plusMillis(millis);
     }
 
+    /** Returns whether the broker will be asked within the usual delay. */
+    boolean isDueSoon(Instant now) {
+        return isDue(now.plus(DELAY));
+    }
+
     private boolean isDue(Instant now) {
         return (hasGap || epoch != describedEpoch) && !now.isBefore(dueAt);
     }

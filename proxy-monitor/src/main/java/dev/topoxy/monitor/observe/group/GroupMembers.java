@@ -165,8 +165,8 @@ public final class GroupMembers {
     }
 
     private TrackedMember withUnknownWork(TrackedMember tracked, Instant now) {
-        // A streams group needs no extra request, because it is described anyway shortly after each new epoch.
-        if (protocol != Protocol.STREAMS) {
+        // A streams group is described shortly after each new epoch. But a member can also return without one.
+        if (protocol != Protocol.STREAMS || !schedule.isDueSoon(now)) {
             schedule.gapFound(now);
         }
         return table.replace(tracked, tracked.member().with(Work.UNKNOWN, now));

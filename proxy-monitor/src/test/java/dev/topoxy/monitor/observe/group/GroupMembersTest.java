@@ -400,6 +400,29 @@ class GroupMembersTest {
         assertThat(last().time()).isEqualTo(back);
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void a_member_that_continues_after_an_outage_gets_its_tasks_from_the_broker(boolean wasDescribed) {
+        send(request("a"), assigned("0_7").setMemberEpoch(5));
+        pass(10);
+        assertThat(group.startDescribing(now)).isPresent();
+        if (wasDescribed) {
+            group.described(Roster.of(described(5, "a")));
+        }
+        pass(100);
+        assertThat(active()).isEmpty();
+
+        send(request("a"), unchanged().setMemberEpoch(5));
+
+        assertThat(group.startDescribing(now)).isPresent();
+        group.described(Roster.of(described(5, "a")));
+        assertThat(active()).isEqualTo(Map.of("a", List.of("0_7")));
+        assertThat(group.view(now).rebalances())
+                .flatExtracting(Rebalance::interruptions)
+                .singleElement()
+                .satisfies(interruption -> assertThat(interruption.to()).contains(now));
+    }
+
     @Test
     void an_instance_that_disappeared_comes_back_under_a_new_member_id() {
         RebalanceLog log = new RebalanceLog();
