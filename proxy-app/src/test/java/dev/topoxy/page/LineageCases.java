@@ -31,7 +31,8 @@ abstract class LineageCases extends PageCases {
         awaitText(".topic-uses", "shopoutputIn its topology");
         awaitText(".details", "What may be missing");
         browser.click(".topic-change button[type=button]");
-        awaitText(".details", "shop: stops");
+        // The brokers of this test create missing topics.
+        awaitText(".details", "shop: unknown. It runs on if");
         browser.screenshot(PICTURES.resolve("topic-users.png"));
         assertQuiet();
     }
