@@ -139,7 +139,7 @@ abstract class MembersCases extends PageCases {
                 .contains("2 of 3 instances do all the work", "New version, waiting since", "Thread 1 silent")
                 .doesNotContain("Thread 1 running");
         assertThat(rendered("components/deployment.js", "Deployment", properties))
-                .contains("Old instances leave, 1 of 3");
+                .contains("Old instances leave, 2 to go");
         assertQuiet();
     }
 

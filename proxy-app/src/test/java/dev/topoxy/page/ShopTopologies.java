@@ -119,7 +119,7 @@ public final class ShopTopologies {
     }
 
     /** Counts clicks in four stores with generated names, which a filter before them renumbers. */
-    static Topology tallies(boolean filters) {
+    public static Topology tallies(boolean filters) {
         StreamsBuilder builder = new StreamsBuilder();
         KStream<String, String> all = builder.stream("clicks");
         KStream<String, String> clicks = filters ? all.filter((customer, page) -> !page.isEmpty()) : all;

@@ -36,7 +36,7 @@ function Steps({app, old, version}) {
       <li class="done"><b>New version seen</b>
         <p>${clock(since)}${waiting.length > 0 && `, on ${readable(waiting.at(-1).name, 40)}`}</p></li>
       <li class="current" aria-current="step">
-        <b>Old instances leave, ${waiting.length} of ${old.length + waiting.length}</b>
+        <b>Old instances leave${old.length > 0 && `, ${old.length} to go`}</b>
         <div class="deployment-instances">
           ${old.slice(0, MAX_INSTANCES).map(({name, tasks}) => html`
             <div><b><${Name} of=${name} length=${40} /></b>

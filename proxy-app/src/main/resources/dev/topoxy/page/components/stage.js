@@ -93,11 +93,11 @@ export function Stage({drawing, notes, name, label, selected, troubled = [], onS
   useLayoutEffect(() => {
     function start() {
       const important = [
-        ...[selected, ...troubled].flatMap(id => nodes().filter(node => node.dataset.id === id)),
-        ...CHANGES.flatMap(selector => [...group.current.querySelectorAll(selector)]),
-      ];
+        [selected, ...troubled].flatMap(id => nodes().filter(node => node.dataset.id === id)),
+        ...CHANGES.map(selector => [...group.current.querySelectorAll(selector)]),
+      ].filter(elements => elements.length > 0);
       const topmost = () => nodes().sort((one, other) => one.getBBox().y - other.getBBox().y).slice(0, 1);
-      camera.current.start(important.length === 0 && matchMedia(PHONE).matches ? topmost() : important);
+      camera.current.start(important.length === 0 && matchMedia(PHONE).matches ? [topmost()] : important);
     }
     camera.current = new Camera(svg.current, group.current, drawing, visible => {
       const x = Math.max(0, visible.x);

@@ -77,7 +77,11 @@ export class Camera {
     this.place();
   }
 
-  /** Shows everything, unless there are important elements that would be too small to read. */
+  /**
+   * Shows everything, unless there are important elements that would be too small to read.
+   *
+   * @param important groups of elements, the most important group first. None is empty.
+   */
   start(important) {
     this.fit();
     this.moved = false;
@@ -96,14 +100,15 @@ export class Camera {
     return Math.min(this.svg.clientHeight - BUTTONS_HEIGHT, inWindow >= MIN_VIEW_HEIGHT ? inWindow : innerHeight);
   }
 
-  /** Shows the first of some elements, and as many of the nearest others as stay legible. Never zooms in. */
-  frame(elements) {
+  /** Shows the first element, and as many others as stay legible: group by group, and the nearest first. Never zooms in. */
+  frame(groups) {
     const width = this.svg.clientWidth;
     const height = this.viewHeight();
     const scaleFor = box => Math.min((width - 2 * MARGIN) / box.width, (height - 2 * MARGIN) / box.height);
-    const [first, ...others] = elements.map(element => element.getBBox());
+    const first = groups[0][0].getBBox();
     const distance = ({x, y}) => Math.hypot(x - first.x, y - first.y);
-    const shown = others.sort((one, other) => distance(one) - distance(other))
+    const shown = groups
+      .flatMap(group => group.map(element => element.getBBox()).sort((one, other) => distance(one) - distance(other)))
       .reduce((box, next) => scaleFor(union(box, next)) >= LEGIBLE_SCALE ? union(box, next) : box, first);
     this.scale = Math.max(MIN_SCALE, Math.min(this.scale, scaleFor(shown)));
     // Shows as much of the drawing as possible, but above all the box.

@@ -1,10 +1,20 @@
 package dev.topoxy.app.api;
 
+import static dev.topoxy.store.RequestContexts.ANONYMOUS_PUSH;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.topoxy.app.drawing.Described;
+import dev.topoxy.filters.deploy.Deployment;
+import dev.topoxy.filters.description.store.DescriptionVersion;
+import dev.topoxy.filters.topology.diff.Rejection;
+import dev.topoxy.filters.topology.diff.TopologyDiff;
+import dev.topoxy.monitor.testkit.ReportedMetrics;
+import dev.topoxy.page.ShopTopologies;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
+import org.apache.kafka.common.Uuid;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -95,6 +105,48 @@ class PageInIncidentsTest extends AbstractPageTest {
 
         assertThat(edge(".band.deployment", "bottom")).isEqualTo(edge(".band.problem", "bottom"));
         assertThat(edge(".events .deployment", "bottom")).isEqualTo(edge(".events .problem", "top"));
+    }
+
+    @Test
+    void a_deployment_counts_the_old_instances_that_still_run() {
+        openWith(MEMBER + """
+            , deployment: {state: 'waiting', since: '2026-12-17T03:11:00Z', waiting: {reason: 'running_version'},
+              oldMembers: ['m1'], newMembers: ['m2', 'm3'], consequences: []}
+            """, "/versions", ".deployment-steps");
+
+        assertThat(text(".deployment-steps .current b")).isEqualTo("Old instances leave, 1 to go");
+    }
+
+    @Test
+    void a_rejection_opens_with_all_of_its_four_lost_stores_in_view() throws Exception {
+        var running = Described.pushed(ShopTopologies.tallies(false).describe());
+        var next = Described.pushed(ShopTopologies.tallies(true).describe());
+        push("tallies", new Uuid(3, 1), running);
+        var consequences = TopologyDiff.between("tallies", running, next).consequences();
+        deployment = Optional.of(new Deployment(
+                "tallies",
+                Deployment.State.REFUSED,
+                false,
+                ReportedMetrics.NOW,
+                ReportedMetrics.NOW,
+                Optional.empty(),
+                List.of(),
+                List.of(),
+                List.of(),
+                Optional.of(false),
+                Rejection.of("tallies", consequences).map(Rejection::cause),
+                consequences,
+                Optional.of(DescriptionVersion.pushed(ANONYMOUS_PUSH, Uuid.ZERO_UUID, next, ReportedMetrics.NOW))));
+        model.diagnose();
+
+        open("main/applications/tallies/versions", ".comparison .store");
+
+        assertThat(browser.evaluate("""
+            (view => [...document.querySelectorAll('.comparison :is(.step.added, .store)')].filter(node => {
+              const {left, right, top, bottom} = node.getBoundingClientRect();
+              return left < view.left || right > view.right || top < view.top || bottom > Math.min(view.bottom, innerHeight);
+            }).map(node => node.dataset.id))(document.querySelector('.comparison .canvas').getBoundingClientRect())
+            """)).as("nodes out of view").isEmpty();
     }
 
     @Test
