@@ -38,6 +38,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
@@ -200,7 +201,8 @@ final class CautionedFindings {
                 -1,
                 1,
                 Set.of(),
-                time);
+                time,
+                OptionalLong.empty());
         return new PositionHistory(List.of(position), List.of(), Instant.EPOCH, Instant.EPOCH);
     }
 

@@ -144,6 +144,10 @@ final class LossDiagnosis {
     }
 
     private FindingText reason() {
+        if (first.cause() == Cause.COMMIT_LOST && isAtStartOfAddedPartition()) {
+            return FindingText.of("The partition was added to the topic, and the application began at its end.")
+                    .nextStep("Set auto.offset.reset to earliest.");
+        }
         return switch (first.cause()) {
             case COMMIT_LOST ->
                 FindingText.of("The committed offsets had expired or were deleted, so the application began where"
@@ -162,6 +166,13 @@ final class LossDiagnosis {
                 FindingText.of("Retention or a tool has removed records.")
                         .nextStep("Check the topic's retention.ms and retention.bytes.");
         };
+    }
+
+    private boolean isAtStartOfAddedPartition() {
+        return first.effect() == Effect.SKIPPED
+                && application.positionHistory().bookmarks().stream()
+                        .anyMatch(each -> each.name().equals(first.name())
+                                && first.from() < each.skippedAtStart().orElse(0));
     }
 
     /**

@@ -35,7 +35,7 @@ public record OffsetBreak(
     public enum Cause {
         /** Retention or a tool has deleted records before they were read. */
         RECORDS_DELETED,
-        /** The committed offset has expired, or was deleted. */
+        /** The committed offset has expired or was deleted, or a partition was added and has none yet. */
         COMMIT_LOST,
         /** The topic was deleted, and created again. */
         RECREATED,

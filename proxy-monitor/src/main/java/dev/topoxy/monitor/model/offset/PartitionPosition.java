@@ -3,6 +3,7 @@ package dev.topoxy.monitor.model.offset;
 import dev.topoxy.monitor.observe.offset.PartitionScoped;
 import dev.topoxy.monitor.observe.offset.RecentReads.Point;
 import java.time.Instant;
+import java.util.OptionalLong;
 import java.util.Set;
 import org.apache.kafka.common.TopicPartition;
 
@@ -23,6 +24,8 @@ import org.apache.kafka.common.TopicPartition;
  * @param end the last known end of an input
  * @param recordShare the fraction of the recent offsets that held records
  * @param judged the ids of the recent consumer starts that have already been checked
+ * @param skippedAtStart the offsets that the application has skipped when it began to read this partition. Empty unless
+ *     the partition was added to an input, and a proxy has seen that beginning.
  */
 public record PartitionPosition(
         String topic,
@@ -38,7 +41,8 @@ public record PartitionPosition(
         long end,
         double recordShare,
         Set<Long> judged,
-        PartitionTime time)
+        PartitionTime time,
+        OptionalLong skippedAtStart)
         implements PartitionScoped {
 
     public PartitionPosition {
@@ -62,6 +66,7 @@ public record PartitionPosition(
                 -1,
                 1,
                 Set.of(),
-                PartitionTime.UNKNOWN);
+                PartitionTime.UNKNOWN,
+                OptionalLong.empty());
     }
 }

@@ -19,6 +19,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.stream.Collectors;
 
@@ -68,6 +69,7 @@ final class OffsetContinuityCheck {
     private long end;
     private double recordShare;
     private PartitionTime time;
+    private OptionalLong skippedAtStart;
 
     OffsetContinuityCheck(PartitionPosition last, ObservedPartition facts, RecentReads reads, GroupSituation group) {
         this.group = group;
@@ -90,6 +92,7 @@ final class OffsetContinuityCheck {
         end = last.end();
         recordShare = last.recordShare();
         time = last.time();
+        skippedAtStart = last.skippedAtStart();
     }
 
     /**
@@ -127,6 +130,8 @@ final class OffsetContinuityCheck {
                 if (isChangelog) {
                     checkRestore(beginning);
                 } else {
+                    topic.flatMap(TopicUse.Size::lastChange)
+                            .ifPresent(change -> checkAddedPartition(change, beginning));
                     checkReading(beginning);
                 }
             }
@@ -154,7 +159,8 @@ final class OffsetContinuityCheck {
                 beginnings.isEmpty()
                         ? Set.of()
                         : beginnings.stream().map(Beginning::id).collect(Collectors.toSet()),
-                time);
+                time,
+                skippedAtStart);
     }
 
     /**
@@ -182,6 +188,27 @@ final class OffsetContinuityCheck {
             deletedTo = -1;
             end = -1;
             time = PartitionTime.UNKNOWN;
+            skippedAtStart = OptionalLong.empty();
+        }
+    }
+
+    /**
+     * Checks where a consumer began in a partition that was added to its topic. The group has no committed offset there,
+     * so {@code auto.offset.reset} decides, and any offset but 0 skips records.
+     */
+    private void checkAddedPartition(TopicUse.Change change, Beginning reading) {
+        boolean isAdded = !change.isRecreation() && facts.partition() >= change.partitionsBefore();
+        boolean foundNoCommit = reads.noCommitAt()
+                .filter(at -> beginnings.stream()
+                        .noneMatch(
+                                other -> !other.at().isBefore(at) && other.at().isBefore(reading.at())))
+                .isPresent();
+        if (isAdded && foundNoCommit && !reachedAt(reading.at()).isKnown()) {
+            long from = Math.max(
+                    skippedAtStart.orElse(0),
+                    Math.max(fetched.offset(), reading.previous().offset()));
+            add(Cause.COMMIT_LOST, Effect.SKIPPED, from, reading.offset(), new Point(0, change.seen()), reading.at());
+            skippedAtStart = OptionalLong.of(skippedAtStart.orElse(0) + Math.max(0, reading.offset() - from));
         }
     }
 

@@ -41,6 +41,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.OptionalInt;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.TopicPartition;
@@ -297,7 +298,8 @@ class AdviceTest {
                 -1,
                 1,
                 Set.of(),
-                time);
+                time,
+                OptionalLong.empty());
         PartitionOffsets uncommitted = partition(0, PartitionState.BLOCKED)
                 .blockage(Optional.of(new Blockage(939, 1_000, WAITED)))
                 .build();

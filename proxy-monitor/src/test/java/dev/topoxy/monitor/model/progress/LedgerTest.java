@@ -8,6 +8,7 @@ import dev.topoxy.monitor.model.offset.GroupOffsets;
 import dev.topoxy.monitor.model.offset.OffsetBreak;
 import dev.topoxy.monitor.model.offset.OffsetBreak.Cause;
 import dev.topoxy.monitor.model.offset.OffsetBreak.Effect;
+import dev.topoxy.monitor.model.offset.PartitionPosition;
 import dev.topoxy.monitor.model.offset.PartitionState;
 import dev.topoxy.monitor.model.offset.PositionHistory;
 import dev.topoxy.monitor.observe.offset.ClockReading;
@@ -117,6 +118,57 @@ class LedgerTest {
                 .filter(OffsetBreak::isHarmful)
                 .map(each -> tuple(each.topic(), each.cause(), each.effect(), each.from(), each.to()))
                 .toList();
+    }
+
+    /** Adds partition 1 to the input, and lets consumers without a committed offset begin at these offsets in turn. */
+    private void beginInAddedPartition(long... offsets) {
+        var growth = Optional.of(new TopicUse.Change(1, false, now));
+        topics.put(INPUT, new TopicUse.Size(INPUT, "first", 2, OptionalInt.empty(), now, growth));
+        input = ObservedPartition.unknown(new TopicPartition(INPUT, 1));
+        for (long offset : offsets) {
+            Beginning beginning = new Beginning(now.getEpochSecond(), offset, now, -1, Point.NONE);
+            trails.put(INPUT, new RecentReads(INPUT, 1, Point.NONE, Optional.of(now), List.of(beginning)));
+            step();
+        }
+    }
+
+    private List<OptionalLong> skippedAtStart() {
+        return positionHistory.bookmarks().stream()
+                .filter(each -> each.topic().equals(INPUT))
+                .map(PartitionPosition::skippedAtStart)
+                .toList();
+    }
+
+    @Test
+    void a_consumer_that_begins_an_added_partition_at_its_end_skips_records() {
+        beginInAddedPartition(548);
+        now = now.plusSeconds(60);
+
+        assertThat(harm()).containsExactly(tuple(INPUT, Cause.COMMIT_LOST, Effect.SKIPPED, 0L, 548L));
+
+        now = now.plusSeconds(3_600);
+        assertThat(harm()).isEmpty();
+        assertThat(skippedAtStart()).containsExactly(OptionalLong.empty(), OptionalLong.of(548));
+    }
+
+    @Test
+    void a_consumer_that_begins_an_added_partition_at_its_start_is_known_to_skip_nothing() {
+        beginInAddedPartition(0, 0);
+        now = now.plusSeconds(60);
+
+        assertThat(harm()).isEmpty();
+        assertThat(skippedAtStart()).containsExactly(OptionalLong.empty(), OptionalLong.of(0));
+    }
+
+    @Test
+    void a_rebalance_after_the_first_commit_in_an_added_partition_skips_nothing() {
+        beginInAddedPartition();
+        List<Beginning> both = List.of(
+                new Beginning(1, 0, now.minusSeconds(3), -1, Point.NONE), new Beginning(2, 90, now, -1, Point.NONE));
+        trails.put(INPUT, new RecentReads(INPUT, 1, Point.NONE, Optional.of(now.minusSeconds(4)), both));
+        step();
+
+        assertThat(skippedAtStart()).containsExactly(OptionalLong.empty(), OptionalLong.of(0));
     }
 
     @Test
