@@ -26,8 +26,8 @@ record TopicApi(ClusterLookup clusters) {
                 request.parameter("confirm").map(TopicApi::confirmations).orElse(Confirmations.NONE);
         TopicReport report = new TopicReport(clusters.applications(request), topic);
         int partitions = report.partitions().orElse(0);
-        if (change.orElse(null) instanceof TopicChange.AddPartitions add && add.count() <= partitions) {
-            throw HttpException.badRequest(add.count() + " partitions are not more than the " + partitions
+        if (change.orElse(null) instanceof TopicChange.AddPartitions add && add.count() < partitions) {
+            throw HttpException.badRequest(add.count() + " partitions are fewer than the " + partitions
                     + " that the topic has. Kafka can only add partitions; to get fewer, a tool deletes the topic.");
         }
         return TopicUsers.of(topic, report, change, confirmed);

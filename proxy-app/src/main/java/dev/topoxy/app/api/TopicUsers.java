@@ -1,11 +1,16 @@
 package dev.topoxy.app.api;
 
+import dev.topoxy.monitor.judge.impact.Condition.Name;
 import dev.topoxy.monitor.judge.impact.Confirmations;
+import dev.topoxy.monitor.judge.impact.GrowthPlan;
 import dev.topoxy.monitor.judge.impact.Impact.Outcome;
+import dev.topoxy.monitor.judge.impact.Step.Kind;
+import dev.topoxy.monitor.judge.impact.Step.Status;
 import dev.topoxy.monitor.judge.impact.TopicChange;
 import dev.topoxy.monitor.model.topic.ApplicationTopics.Role;
 import dev.topoxy.monitor.model.topic.ApplicationTopics.Source;
 import dev.topoxy.monitor.report.command.TopicReport;
+import dev.topoxy.monitor.report.command.TopicReport.Prediction;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -41,7 +46,29 @@ public record TopicUsers(
             Source source,
             @Nullable Instant lastSeen) {}
 
-    public record Change(Result result, List<Impact> impacts) {}
+    /**
+     * What a change would do.
+     *
+     * @param steps the way to more partitions; empty for a deletion, and if there are obstacles
+     * @param obstacles why there is no safe way to more partitions
+     */
+    public record Change(Result result, List<Impact> impacts, List<Step> steps, List<String> obstacles) {
+
+        /** A proxy of 0.9.0 sends no plan. */
+        public Change {
+            steps = Objects.requireNonNullElse(steps, List.of());
+            obstacles = Objects.requireNonNullElse(obstacles, List.of());
+        }
+    }
+
+    public record Step(
+            Kind kind,
+            @Nullable String application,
+            Status status,
+            String text,
+            @Nullable String condition,
+            List<String> code,
+            @Nullable String command) {}
 
     public record Impact(String application, Outcome outcome, String reason, List<Condition> conditions) {
 
@@ -65,7 +92,7 @@ public record TopicUsers(
                 .flatMap(user -> user.getValue().stream()
                         .map(use -> new Use(user.getKey(), use.role(), use.source(), Numbers.seconds(use.lastSeen()))))
                 .toList();
-        Optional<List<Impact>> impacts = change.map(planned -> impacts(report, planned, confirmed));
+        Optional<Prediction> prediction = change.map(planned -> report.predict(planned, confirmed));
         List<String> gaps = change.map(report::gaps).orElseGet(report::gaps);
         return new TopicUsers(
                 topic,
@@ -78,12 +105,28 @@ public record TopicUsers(
                 report.skipped(),
                 gaps,
                 report.limits(change),
-                impacts.map(all -> new Change(result(all, gaps), all)).orElse(null));
+                prediction.map(known -> change(known, confirmed, gaps)).orElse(null));
     }
 
-    private static List<Impact> impacts(TopicReport report, TopicChange change, Confirmations confirmed) {
+    private static Change change(Prediction prediction, Confirmations confirmed, List<String> gaps) {
+        List<Impact> impacts = impacts(prediction, confirmed);
+        GrowthPlan plan = prediction.plan().orElse(new GrowthPlan(List.of(), List.of()));
+        List<Step> steps = plan.steps().stream()
+                .map(step -> new Step(
+                        step.kind(),
+                        step.application().orElse(null),
+                        step.status(),
+                        step.text(),
+                        step.condition().map(Name::word).orElse(null),
+                        step.code(),
+                        step.command().orElse(null)))
+                .toList();
+        return new Change(result(impacts, gaps), impacts, steps, plan.obstacles());
+    }
+
+    private static List<Impact> impacts(Prediction prediction, Confirmations confirmed) {
         List<Impact> impacts = new ArrayList<>();
-        report.impacts(change, confirmed).forEach((application, impact) -> {
+        prediction.impacts().forEach((application, impact) -> {
             List<Condition> conditions = impact.conditions().stream()
                     .map(each -> new Condition(
                             each.name().word(),

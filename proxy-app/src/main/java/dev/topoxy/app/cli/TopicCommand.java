@@ -8,6 +8,7 @@ import dev.topoxy.app.json.JsonRecords;
 import dev.topoxy.core.log.LogText;
 import dev.topoxy.filters.support.HumanReadable;
 import dev.topoxy.monitor.judge.impact.Confirmations;
+import dev.topoxy.monitor.judge.impact.Step;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -37,7 +38,8 @@ final class TopicCommand extends Command {
         return AdminClient.options()
                 .addOption(AdminClient.clusterOption())
                 .addOption(CommandArguments.topic())
-                .addOption(CommandArguments.value(PARTITIONS, "N", "Check an increase to N partitions."))
+                .addOption(
+                        CommandArguments.value(PARTITIONS, "N", "Print the way to N partitions, and how far you are."))
                 .addOption(CommandArguments.value(
                         CONFIRM, "LIST", "The conditions that hold, each as APPLICATION:CONDITION."))
                 .addOption(CommandArguments.flag(DELETE, "Check the deletion of the topic."))
@@ -76,10 +78,16 @@ final class TopicCommand extends Command {
         }
         return switch (change.result()) {
             case SAFE -> output;
-            case BREAKS -> throw CommandException.rejection(BREAKS, output, "the change would break an application");
+            case BREAKS ->
+                throw CommandException.rejection(
+                        BREAKS,
+                        output,
+                        "the change " + (isMade(change) ? "has broken" : "would break") + " an application");
             case UNKNOWN ->
                 throw CommandException.rejection(
-                        CommandException.FAILED, output, "cannot tell whether the change is safe");
+                        CommandException.FAILED,
+                        output,
+                        "cannot tell whether the change is " + (isMade(change) ? "complete" : "safe"));
         };
     }
 
@@ -124,6 +132,7 @@ final class TopicCommand extends Command {
         TopicUsers.Change change = users.change();
         if (change != null) {
             add(change, text);
+            addPlan(change, text);
         }
         text.add("");
         text.add("What may be missing");
@@ -135,9 +144,14 @@ final class TopicCommand extends Command {
         text.add("");
         text.add(
                 switch (change.result()) {
-                    case SAFE -> "The change is safe for the applications that Topoxy can see";
-                    case BREAKS -> "The change would break applications";
-                    case UNKNOWN -> "Topoxy cannot tell whether the change is safe";
+                    case SAFE ->
+                        isMade(change)
+                                ? "The change is complete for the applications that Topoxy can see"
+                                : "The change is safe for the applications that Topoxy can see";
+                    case BREAKS ->
+                        isMade(change) ? "The change has broken applications" : "The change would break applications";
+                    case UNKNOWN ->
+                        "Topoxy cannot tell whether the change is " + (isMade(change) ? "complete" : "safe");
                 });
         for (TopicUsers.Impact impact : change.impacts()) {
             text.addWithoutPrompt(INDENT + LogText.escapeName(impact.application()) + ": " + words(impact.outcome()));
@@ -148,10 +162,43 @@ final class TopicCommand extends Command {
                         (each.confirmed() ? "Confirmed " : "Condition ") + each.name() + ": " + each.statement());
             }
         }
-        if (!change.impacts().stream()
-                .flatMap(each -> each.conditions().stream())
-                .allMatch(TopicUsers.Condition::confirmed)) {
-            text.add(INDENT + "Topoxy cannot see these conditions. If one holds, add --confirm APPLICATION:CONDITION.");
+    }
+
+    /** Returns whether the topic already has the partitions. */
+    private static boolean isMade(TopicUsers.Change change) {
+        return change.steps().stream()
+                .anyMatch(step -> step.kind() == Step.Kind.ADD_PARTITIONS && step.status() == Step.Status.DONE);
+    }
+
+    private static void addPlan(TopicUsers.Change change, PlainText text) {
+        if (!change.obstacles().isEmpty()) {
+            text.add("");
+            text.add("There is no safe way to add partitions to this topic");
+            change.obstacles().forEach(each -> text.paragraph(INDENT, each));
+            text.add(INDENT + "Create a new topic with enough partitions, and start new applications on it.");
+        } else if (!change.steps().isEmpty()) {
+            text.add("");
+            text.add(
+                    "Steps. Run this command again after each, and add --confirm APPLICATION:CONDITION for what holds.");
+            for (int i = 0; i < change.steps().size(); i++) {
+                add(i + 1, change.steps().get(i), text);
+            }
+        }
+    }
+
+    private static void add(int number, TopicUsers.Step step, PlainText text) {
+        String application = step.application();
+        String body = INDENT.repeat(3);
+        text.add("%4d. [%s]%s"
+                .formatted(
+                        number,
+                        words(step.status()),
+                        application == null ? "" : " " + LogText.escapeName(application)));
+        text.paragraph(body, step.text());
+        step.code().forEach(line -> text.addWithoutPrompt(body + INDENT + line));
+        String command = step.command();
+        if (command != null && !command.isEmpty()) {
+            text.add(body + INDENT + "$ " + command);
         }
     }
 

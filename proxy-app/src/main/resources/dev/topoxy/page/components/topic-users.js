@@ -3,6 +3,7 @@ import {moment} from '../lib/format.js';
 import {useJson} from '../lib/live.js';
 import {encode} from '../lib/names.js';
 import {href} from '../lib/router.js';
+import {Confirmation, GrowthPlan} from './growth-plan.js';
 import {NotLoaded} from './messages.js';
 import {Name, Sentence} from './text.js';
 
@@ -10,6 +11,12 @@ const RESULTS = {
   safe: change => `The applications that Topoxy can see are fine with ${change}.`,
   breaks: change => `Applications would break after ${change}.`,
   unknown: change => `Topoxy cannot tell whether ${change} is safe.`,
+};
+
+const RESULTS_AFTERWARDS = {
+  safe: change => `The applications that Topoxy can see have followed ${change}.`,
+  breaks: change => `Applications are broken after ${change}.`,
+  unknown: change => `Topoxy cannot tell whether all applications have followed ${change}.`,
 };
 
 const SOURCES = {described: 'In its topology', observed: 'Seen in its requests or offsets', guessed: 'Guessed from a name'};
@@ -38,18 +45,28 @@ function Uses({users: {uses, hasUnknownWriter}, cluster, now}) {
 }
 
 function Change({path, subject}) {
-  const source = useJson(path);
+  const [confirmed, setConfirmed] = useState([]);
+  const source = useJson(confirmed.length === 0 ? path : `${path}&confirm=${encode(confirmed.join(','))}`);
   const change = source.data?.change;
   if (source.error?.status === 400) {
     return html`<p class="reason warning" role="alert"><${Sentence} text=${source.error.message} /></p>`;
   }
-  return change === undefined ? html`<${NotLoaded} what="answer" source=${source} />` : html`
-    <p class="topic-result" role="status"><b>${RESULTS[change.result](subject)}</b></p>
-    ${change.impacts.map(({application, outcome, reason, conditions = []}) => html`
+  if (change === undefined) {
+    return html`<${NotLoaded} what="answer" source=${source} />`;
+  }
+  const toggle = item => setConfirmed(confirmed.includes(item) ? confirmed.filter(each => each !== item) : [...confirmed, item]);
+  const confirmations = {confirmed, toggle};
+  const isMade = change.steps.some(({kind, status}) => kind === 'add_partitions' && status === 'done');
+  return html`
+    <p class="topic-result" role="status"><b>${(isMade ? RESULTS_AFTERWARDS : RESULTS)[change.result](subject)}</b></p>
+    ${change.impacts.map(({application, outcome, reason, conditions}) => html`
       <p class="reason ${TONES[outcome] ?? 'critical'}"><b><${Name} of=${application} length=${60} />: ${words(outcome)}.</b>
         ${' '}<${Sentence} text=${reason} /></p>
       ${conditions.map(({name, statement}) => html`
-        <p class="topic-gap">Condition <code>${name}</code>: <${Sentence} text=${statement} /></p>`)}`)}`;
+        <${Confirmation} application=${application} condition=${name} confirmations=${confirmations}>
+          Condition <code>${name}</code>: <${Sentence} text=${statement} />
+        <//>`)}`)}
+    <${GrowthPlan} change=${change} confirmations=${confirmations} />`;
 }
 
 /** Who uses a topic, and what more partitions or its deletion would break. It only asks, and changes nothing. */
@@ -82,7 +99,7 @@ export function TopicUsers({cluster, topic, now}) {
     <form class="topic-change" onSubmit=${checkPartitions}>
       <label>
         ${users.partitions === undefined ? 'Raise to' : `From ${partitions} to`}${' '}
-        <input name="partitions" type="number" min=${partitions + 1} max=${MAX_PARTITIONS} defaultValue=${2 * partitions}
+        <input name="partitions" type="number" min=${partitions} max=${MAX_PARTITIONS} defaultValue=${2 * partitions}
             required />
         ${' '}partitions
       </label>

@@ -29,6 +29,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.ClusterAuthorizationException;
@@ -203,6 +204,40 @@ class TopicUsersApiTest extends AbstractApiTest {
         assertThat(search("-out")).containsExactly("new-out");
         assertThat(texts(json(CLUSTER + "/lineage").at("/applications/0/writes")))
                 .containsExactly("new-out");
+    }
+
+    @Test
+    void more_partitions_have_a_condition_for_state_behind_stateless_applications() throws Exception {
+        List<String> topics = List.of("raw", "cleaned", "orders");
+        for (int i = 0; i < 2; i++) {
+            StreamsBuilder copy = new StreamsBuilder();
+            copy.stream(topics.get(i)).to(topics.get(i + 1));
+            push("copy-" + i, new Uuid(2, i + 1), Described.pushed(copy.build().describe()));
+        }
+        String question = CLUSTER + "/topics/raw?ifPartitions=2";
+        assertThat(json(question).at("/change/impacts").findValuesAsText("name"))
+                .doesNotContain("late_records");
+
+        push("shop", new Uuid(1, 1), Described.small("orders", "p", "counts", "out"));
+
+        assertThat(json(question).at("/change/impacts/0/conditions"))
+                .last()
+                .asString()
+                .contains("late_records", "join in shop misses");
+    }
+
+    @Test
+    void a_deletion_only_breaks_a_stopped_application_for_certain_while_its_group_exists() throws Exception {
+        brokers.ends.put(new TopicPartition("orders", 0), 7L);
+        brokers.commits.put(new TopicPartition("other", 0), Optional.of(new OffsetAndMetadata(1)));
+        brokers.groups.add("shop");
+        push("shop", new Uuid(1, 1), Described.small("orders", "p", "counts", "out"));
+        assertThat(deletionOf("orders").get("outcome").asText()).isEqualTo("stops");
+
+        brokers.groups.clear();
+
+        assertThat(deletionOf("orders").get("outcome").asText()).isEqualTo("unknown");
+        assertThat(deletionOf("orders").get("reason").asText()).contains("no longer have its group", "input topic");
     }
 
     @Test

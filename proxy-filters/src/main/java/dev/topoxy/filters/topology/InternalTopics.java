@@ -78,6 +78,13 @@ public final class InternalTopics {
         return looksInternal(topic) && topic.startsWith(applicationId + "-");
     }
 
+    /** Returns the name that {@code Repartitioned.as} needs to produce the given repartition topic. */
+    public static String repartitionName(String applicationId, String topic) {
+        return isRepartitionTopic(applicationId, topic)
+                ? topic.substring(applicationId.length() + 1).replaceFirst("-repartition$", "")
+                : topic;
+    }
+
     /** Returns the name of the store with the given changelog topic. */
     public static String store(String applicationId, String changelog) {
         return isChangelog(applicationId, changelog)

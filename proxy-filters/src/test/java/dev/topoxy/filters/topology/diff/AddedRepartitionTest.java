@@ -77,6 +77,36 @@ class AddedRepartitionTest {
                 builder -> shape.accept(builder, AddedRepartitionTest::repartition));
     }
 
+    /** Adds what the steps of {@code topoxy topic} print for a topology with generated names. */
+    private static void copyOrders(StreamsBuilder builder) {
+        builder.stream("orders").to("orders-by-key");
+    }
+
+    @Test
+    void a_copy_at_the_end_of_the_topology_shifts_no_generated_name() {
+        assertIsAllowed(builder -> builder.stream("orders").groupByKey().count(), builder -> {
+            builder.stream("orders-by-key").groupByKey().count();
+            copyOrders(builder);
+        });
+    }
+
+    @Test
+    void a_table_that_reads_such_a_copy_keeps_its_store_and_shifts_no_later_name() {
+        BiConsumer<StreamsBuilder, KTable<String, String>> lookUp =
+                (builder, table) -> builder.<String, String>stream("returns")
+                        .join(table, String::concat)
+                        .groupByKey()
+                        .count();
+
+        assertIsAllowed(builder -> lookUp.accept(builder, builder.table("orders")), builder -> {
+            KTable<String, String> table =
+                    builder.table("orders-by-key", Materialized.as("orders-STATE-STORE-0000000000"));
+            table.toStream();
+            lookUp.accept(builder, table);
+            copyOrders(builder);
+        });
+    }
+
     @Test
     void a_table_that_is_read_as_a_stream_needs_allow() {
         assertNeedsAllow(
@@ -124,6 +154,10 @@ class AddedRepartitionTest {
                 builder -> count(repartition(builder.stream("orders"))));
 
         assertThat(rejection(verdict).fix()).isEqualTo(ChangeRule.INPUT_REMOVED.fix());
+    }
+
+    private static void assertIsAllowed(Consumer<StreamsBuilder> running, Consumer<StreamsBuilder> next) {
+        assertThat(broken(verdict(running, next))).isEmpty();
     }
 
     private static void assertNeedsAllow(Consumer<StreamsBuilder> running, Consumer<StreamsBuilder> next) {

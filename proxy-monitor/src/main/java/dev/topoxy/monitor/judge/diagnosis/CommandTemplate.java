@@ -15,7 +15,7 @@ import java.util.stream.Collectors;
  * The template of a shell command that Topoxy suggests to an operator, with placeholders such as a topic name. The
  * values for the placeholders come from clients, other proxies and stored data, so each value is validated and quoted.
  */
-record CommandTemplate(List<String> template) {
+public record CommandTemplate(List<String> template) {
 
     private static final Predicate<Object> TOPIC = matching("[\\w.-]{1,249}");
     private static final Predicate<Object> OPERATION = matching("Read|Write|Create|Delete|Describe");
@@ -49,7 +49,7 @@ record CommandTemplate(List<String> template) {
     /** One word of a command, with its quotes. */
     private static final Pattern WORD = Pattern.compile("(?:'[^']*+'|\\\\'|[^ '])++");
 
-    CommandTemplate(String template) {
+    public CommandTemplate(String template) {
         this(words(template));
     }
 
@@ -62,7 +62,7 @@ record CommandTemplate(List<String> template) {
      * Returns the command with one value for each placeholder, or empty if a value is not acceptable there. A
      * placeholder that ends in dots also takes a collection, and repeats the preceding option for each element.
      */
-    Optional<String> with(List<?> values) {
+    public Optional<String> with(List<?> values) {
         Iterator<?> remaining = values.iterator();
         List<String> words = new ArrayList<>();
         for (String word : template) {

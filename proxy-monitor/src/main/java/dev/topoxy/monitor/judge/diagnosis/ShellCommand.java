@@ -103,7 +103,12 @@ public enum ShellCommand {
     private final CommandTemplate form;
 
     ShellCommand(String program, String arguments) {
-        form = new CommandTemplate(
+        form = template(program, arguments);
+    }
+
+    /** Returns the template of a call to one of Kafka's tools, with the options that connect it to the brokers. */
+    public static CommandTemplate template(String program, String arguments) {
+        return new CommandTemplate(
                 program + " --bootstrap-server " + SERVERS + " --command-config " + CONFIG + " " + arguments);
     }
 

@@ -17,7 +17,9 @@ public record Condition(Name name, String statement, Impact otherwise) {
         ANY_ORDER,
         LATE_RECORDS,
         FIXED_PARTITIONS,
-        NO_IDLING;
+        NO_IDLING,
+        JAVA_PARTITIONER,
+        OUT_OF_ORDER;
 
         /** Returns the name as users write it. */
         public String word() {

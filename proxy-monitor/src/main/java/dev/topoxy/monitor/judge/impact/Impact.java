@@ -57,6 +57,13 @@ public record Impact(Outcome outcome, String reason, List<Condition> conditions)
         return outcome == Outcome.FINE ? new Impact(outcome, reason, all) : this;
     }
 
+    /** Returns this impact on an application that may have been retired. */
+    public Impact ifItStartsAgain() {
+        return outcome.breaks()
+                ? Outcome.UNKNOWN.because("The brokers no longer have its group. If it starts again: " + reason)
+                : this;
+    }
+
     /** Returns what is left of this impact if only some of its conditions are confirmed. */
     Impact given(Set<Condition.Name> confirmed) {
         List<Impact> open = conditions.stream()

@@ -6,6 +6,7 @@ import static dev.topoxy.monitor.judge.impact.Impact.Outcome.UNKNOWN;
 import static dev.topoxy.monitor.judge.impact.Impact.Outcome.WRONG_RESULTS;
 
 import dev.topoxy.filters.support.HumanReadable;
+import dev.topoxy.filters.topology.InternalTopics;
 import dev.topoxy.filters.topology.TopicFlow;
 import dev.topoxy.filters.topology.TopicFlow.Subtopology;
 import dev.topoxy.filters.topology.layout.DescribedTopology;
@@ -19,8 +20,10 @@ import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /**
  * Predicts what more partitions in an input do to a Streams application. A {@link Forecast} says whether Kafka still
@@ -33,6 +36,10 @@ final class InputGrowth {
     private final String source;
     private final Map<String, Integer> now;
     private final Map<String, Integer> afterwards;
+    private final int target;
+
+    /** Whether the partitions have been added already. {@code now} then has the number from before, if that is known. */
+    private final boolean hasGrown;
 
     InputGrowth(
             TopicUser user,
@@ -60,24 +67,76 @@ final class InputGrowth {
         }
         afterwards = new HashMap<>(now);
         afterwards.merge(source, change.count(), Math::max);
+        target = change.count();
+        hasGrown = partitions.getOrDefault(change.topic(), 0) == target;
+        if (hasGrown && !source.equals(TopicFlow.PATTERN)) {
+            reader().ifPresent(reader -> now.put(source, formerSize(reader)));
+        }
+    }
+
+    /** Unless a proxy has seen the topic grow, the reader's other topics still have the size that fitted it. */
+    private int formerSize(Subtopology reader) {
+        Stream<String> related = Stream.of(
+                        reader.stores().stream().map(store -> InternalTopics.changelog(user.name(), store)),
+                        reader.sinks().stream().filter(topology.repartitionTopics()::contains),
+                        otherSources(reader))
+                .flatMap(topics -> topics);
+        return user.reading()
+                .formerPartitions()
+                .orElseGet(() -> related.mapToInt(this::partitionsOf)
+                        .filter(size -> size > 0 && !runsAllTasks(reader))
+                        .map(size -> Math.min(size, target))
+                        .findFirst()
+                        .orElse(target));
+    }
+
+    private boolean runsAllTasks(Subtopology reader) {
+        return hasGrown && user.runningTasks().getOrDefault(reader.id(), 0) >= target;
+    }
+
+    DescribedTopology topology() {
+        return topology;
+    }
+
+    /** Returns the subtopology that reads the topic, if the topology shows which one that is. */
+    Optional<Subtopology> reader() {
+        return Optional.of(readersOf(source)).filter(all -> all.size() == 1).map(all -> all.get(0));
+    }
+
+    /** Returns 0 for a topic that does not exist, or that the brokers do not show. */
+    int partitionsOf(String topic) {
+        return now.getOrDefault(topic, 0);
+    }
+
+    boolean hasHiddenTopics() {
+        return !topology.topics().stream().allMatch(topic -> now.containsKey(topic) || topic.equals(TopicFlow.PATTERN));
     }
 
     Impact impact() {
-        List<Subtopology> readers = readersOf(source);
-        if (readers.size() != 1) {
-            return UNKNOWN.because("Its topology does not show which subtopology reads the topic.");
-        }
-        Subtopology reader = readers.get(0);
+        return reader().map(this::impact)
+                .orElse(UNKNOWN.because("Its topology does not show which subtopology reads the topic."));
+    }
+
+    private Impact impact(Subtopology reader) {
         List<Impact> impacts = new ArrayList<>(List.of(onTasks(reader)));
         if (reader.statefulSources().contains(source)) {
-            impacts.add(WRONG_RESULTS.because("Keys move to other tasks, away from their state in "
-                    + HumanReadable.names(reader.stores()) + "."));
+            String stores = HumanReadable.names(reader.stores());
+            impacts.add(
+                    hasGrown && now.equals(afterwards)
+                            ? UNKNOWN.because(
+                                    "If the topic has ever grown, keys have left their state in " + stores + ".")
+                            : WRONG_RESULTS.because(
+                                    "Keys move to other tasks, away from their state in " + stores + "."));
         }
         if (!topology.isDescribed()) {
             impacts.add(
                     0,
                     UNKNOWN.because("Without a description, Topoxy does not know all of its state stores."
                             + " Run `topoxy publish-topology`."));
+        }
+        if (hasGrown) {
+            impacts.add(0, new NewPartitions(user).afterChange());
+            return Impact.worst(impacts);
         }
         Impact worst = Impact.worst(impacts);
         List<Condition> conditions = new ArrayList<>(worst.conditions());
@@ -87,9 +146,11 @@ final class InputGrowth {
 
     /** Finds the obstacles that no setting avoids, and turns the others into conditions. */
     private Impact onTasks(Subtopology reader) {
+        if (isOnItsOwn(reader)) {
+            return describe(new Forecast.Runs());
+        }
         Forecast forecast = forecast(topology, false);
-        List<String> written =
-                reader.sinks().stream().filter(topology::mayBeFixed).toList();
+        List<String> written = fixableSinks(reader);
         DescribedTopology fixed = topology.withFixedTopics(written);
         if (forecast instanceof Forecast.MayFail && forecast(fixed, false) instanceof Forecast.Runs) {
             String statement =
@@ -97,6 +158,45 @@ final class InputGrowth {
             return unlessStalled(fixed, List.of(new Condition(Name.FIXED_PARTITIONS, statement, describe(forecast))));
         }
         return forecast instanceof Forecast.Runs ? unlessStalled(topology, List.of()) : describe(forecast);
+    }
+
+    /** Returns whether no other topic of the application depends on the number of the reader's tasks. */
+    private boolean isOnItsOwn(Subtopology reader) {
+        return reader.sources().size() == 1
+                && reader.stores().isEmpty()
+                && reader.sinks().stream().noneMatch(topology.repartitionTopics()::contains);
+    }
+
+    /** Returns the repartition topics that a subtopology writes, and whose size the code may set. */
+    List<String> fixableSinks(Subtopology writer) {
+        return writer.sinks().stream().filter(topology::mayBeFixed).toList();
+    }
+
+    /** Returns the merged inputs for which tasks would wait, if no obstacle is left once these have grown too. */
+    List<String> inputsToGrowToo(Subtopology reader) {
+        List<String> smaller = otherSources(reader)
+                .filter(topic -> partitionsOf(topic) < target)
+                .toList();
+        Map<String, Integer> together = new HashMap<>(afterwards);
+        smaller.forEach(topic -> together.put(topic, target));
+        boolean helps = reader.stores().isEmpty()
+                && smaller.stream().noneMatch(topology.repartitionTopics()::contains)
+                && !(forecast(topology, true) instanceof Forecast.Runs)
+                && forecast(topology, true, together) instanceof Forecast.Runs;
+        return helps ? smaller : List.of();
+    }
+
+    /** Returns the application's other inputs, if it has a store that gets the records of several topics. */
+    List<String> joinedInputs() {
+        boolean joins = topology.flow().subtopologies().stream()
+                .anyMatch(each -> each.statefulSources().size() > 1);
+        return user.topics().topics(role -> joins && role == Role.INPUT).stream()
+                .filter(topic -> !user.topics().writes().contains(topic))
+                .toList();
+    }
+
+    private Stream<String> otherSources(Subtopology reader) {
+        return reader.sources().stream().filter(topic -> !topic.equals(source));
     }
 
     private Impact unlessStalled(DescribedTopology running, List<Condition> others) {
@@ -109,6 +209,12 @@ final class InputGrowth {
     }
 
     private Forecast forecast(DescribedTopology assumed, boolean tasksIdle) {
+        return forecast(assumed, tasksIdle, afterwards);
+    }
+
+    /** An application that runs all its new tasks has proved that Kafka accepts its topics. It can only stall. */
+    private Forecast forecast(DescribedTopology assumed, boolean tasksIdle, Map<String, Integer> grown) {
+        boolean isAccepted = reader().filter(this::runsAllTasks).isPresent();
         if (topology.flow().hasPattern() && !now.containsKey(TopicFlow.PATTERN)) {
             return new Forecast.Unknown("Topoxy cannot tell how many partitions the topics of its patterns have.");
         }
@@ -116,8 +222,10 @@ final class InputGrowth {
                 .map(protocol -> Forecast.of(
                         assumed,
                         user.runningTasks(),
-                        new Situation(now, protocol, tasksIdle),
-                        new Situation(afterwards, protocol, tasksIdle)))
+                        isAccepted
+                                ? new Situation(afterwards, protocol, false)
+                                : new Situation(now, protocol, tasksIdle),
+                        new Situation(grown, protocol, tasksIdle)))
                 .toList());
     }
 
@@ -134,7 +242,7 @@ final class InputGrowth {
     }
 
     /** Returns the stores that records of a subtopology may reach through the topics that it writes. */
-    private List<String> storesAfter(Subtopology first) {
+    List<String> storesAfter(Subtopology first) {
         Map<String, Subtopology> unvisited = new HashMap<>();
         topology.flow().subtopologies().forEach(each -> each.sources().forEach(topic -> unvisited.put(topic, each)));
         Set<String> stores = new TreeSet<>();

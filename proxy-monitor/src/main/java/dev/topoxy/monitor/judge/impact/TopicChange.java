@@ -55,7 +55,7 @@ public sealed interface TopicChange {
                 : UNKNOWN.because("It has used the topic, and no running topology shows whether it still does.");
     }
 
-    /** Raises the number of partitions to {@code count}. */
+    /** Raises the number of partitions to {@code count}. If the topic has that many, the change counts as made. */
     record AddPartitions(String topic, int count) implements TopicChange {
 
         /** What the change does to a compacted topic, whoever writes it. */
@@ -71,11 +71,14 @@ public sealed interface TopicChange {
             Stream<String> changelogs = user.topology().stream()
                     .flatMap(known -> known.topics().stream())
                     .filter(name -> InternalTopics.isChangelog(user.name(), name));
-            return Stream.concat(used, changelogs);
+            return Stream.of(Stream.of(topic), used, changelogs).flatMap(topics -> topics);
         }
 
         @Override
         public Impact impactOn(Use use, TopicUser user, BrokerFacts facts) {
+            if (facts.partitions().getOrDefault(topic, 0) == count) {
+                return afterChange(use, user, facts);
+            }
             return switch (use.role()) {
                 case INPUT, PATTERN_INPUT ->
                     user.topology()
@@ -101,6 +104,26 @@ public sealed interface TopicChange {
                 case LEFTOVER, OFFSETS ->
                     user.topology().isEmpty() && use.role() == Role.OFFSETS
                             ? new NewPartitions(user).onUnknownCode()
+                            : ofFormerUse(user, "The running version does not use the topic.");
+            };
+        }
+
+        /** Returns what the change has done to one use, if the topic has all its partitions already. */
+        private Impact afterChange(Use use, TopicUser user, BrokerFacts facts) {
+            return switch (use.role()) {
+                case INPUT, PATTERN_INPUT, TABLE_INPUT ->
+                    user.topology()
+                            .map(known -> new InputGrowth(user, known, facts.partitions(), this).impact())
+                            .orElseGet(new NewPartitions(user)::afterChangeOfUnknownCode);
+                case GLOBAL_INPUT ->
+                    UNKNOWN.because(
+                            "Its global store only reads the partitions that existed when its instance started.");
+                case OUTPUT, FORMER_OUTPUT -> FINE.because("It only writes the topic.");
+                case REPARTITION, CHANGELOG ->
+                    UNKNOWN.because("The topic is internal, and must keep the partitions with which it was created.");
+                case LEFTOVER, OFFSETS ->
+                    user.topology().isEmpty() && use.role() == Role.OFFSETS
+                            ? new NewPartitions(user).afterChangeOfUnknownCode()
                             : ofFormerUse(user, "The running version does not use the topic.");
             };
         }

@@ -112,15 +112,16 @@ public final class TopicDirectory {
         return sources.names().stream().map(this::of);
     }
 
-    /** Returns the applications that use or have used a topic, sorted by name. Only unpacks the snapshots of these. */
-    public Stream<ApplicationTopics> usersOf(String topic) {
+    /** Returns the applications that use or have used any of some topics, sorted by name. Only unpacks their snapshots. */
+    public Stream<ApplicationTopics> usersOf(Set<String> topics) {
         return sources.names().stream()
                 .map(this::topologyOf)
-                .filter(known -> known.collector.has(topic)
-                        || known.earlier.contains(topic)
-                        || sources.hasSeen(known.name, topic))
+                .filter(known -> topics.stream()
+                        .anyMatch(topic -> known.collector.has(topic)
+                                || known.earlier.contains(topic)
+                                || sources.hasSeen(known.name, topic)))
                 .map(known -> complete(known, sources.lastSnapshot(known.name)))
-                .filter(each -> !each.usesOf(topic).isEmpty());
+                .filter(each -> each.uses().stream().anyMatch(use -> topics.contains(use.topic())));
     }
 
     /**

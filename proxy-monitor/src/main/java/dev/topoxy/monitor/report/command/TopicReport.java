@@ -7,9 +7,13 @@ import dev.topoxy.filters.support.HumanReadable;
 import dev.topoxy.filters.support.LegalTopicNames;
 import dev.topoxy.filters.topology.InternalTopics;
 import dev.topoxy.monitor.judge.impact.Confirmations;
+import dev.topoxy.monitor.judge.impact.GrowingTopic;
+import dev.topoxy.monitor.judge.impact.GrowthPlan;
 import dev.topoxy.monitor.judge.impact.Impact;
+import dev.topoxy.monitor.judge.impact.Reading;
 import dev.topoxy.monitor.judge.impact.TopicChange;
 import dev.topoxy.monitor.judge.impact.TopicUser;
+import dev.topoxy.monitor.judge.impact.UserSteps;
 import dev.topoxy.monitor.model.application.Application;
 import dev.topoxy.monitor.model.discovery.InternalTopicOwners;
 import dev.topoxy.monitor.model.offset.PartitionOffsets;
@@ -18,6 +22,7 @@ import dev.topoxy.monitor.model.topic.ApplicationTopics.Role;
 import dev.topoxy.monitor.model.topic.ApplicationTopics.Source;
 import dev.topoxy.monitor.model.topic.ApplicationTopics.Use;
 import dev.topoxy.monitor.model.topic.BrokerTopic;
+import dev.topoxy.monitor.model.topic.Downstream;
 import dev.topoxy.monitor.model.topic.TopicDirectory;
 import dev.topoxy.monitor.observe.group.Membership;
 import dev.topoxy.monitor.observe.query.BrokerQueries.Answers;
@@ -27,14 +32,15 @@ import dev.topoxy.monitor.view.Applications;
 import dev.topoxy.monitor.view.Coverage;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.OptionalLong;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.common.GroupType;
@@ -57,6 +63,7 @@ public final class TopicReport {
     private final String topic;
     private final BrokerTopic atBrokers;
     private final SortedMap<String, List<Use>> users = new TreeMap<>();
+    private final Set<String> outputsOfReaders = new HashSet<>();
     private @Nullable Answers<String, LogSettings> settings;
 
     /** Looks a topic up. Blocks while descriptions are read, and while the brokers respond. */
@@ -66,9 +73,12 @@ public final class TopicReport {
         this.directory = new TopicDirectory(applications);
         this.topic = topic;
         applications.demandAll();
-        directory.usersOf(topic).forEach(user -> users.put(user.application(), user.usesOf(topic)));
+        directory.usersOf(Set.of(topic)).forEach(user -> {
+            users.put(user.application(), user.usesOf(topic));
+            outputsOfReaders.addAll(user.reads().contains(topic) ? user.writes() : List.of());
+        });
         atBrokers = askBrokers();
-        atBrokers.withOffsets().forEach(group -> addUser(group, Role.OFFSETS, Source.OBSERVED));
+        atBrokers.withOffsets().keySet().forEach(group -> addUser(group, Role.OFFSETS, Source.OBSERVED));
         InternalTopicOwners.owner(topic, atBrokers.groups()).ifPresent(this::addOwnerByName);
     }
 
@@ -178,10 +188,20 @@ public final class TopicReport {
             }
         } else if (hasCompactedRecords().isEmpty()) {
             gaps.add("Topoxy cannot see whether the topic is compacted. Allow its user DESCRIBE_CONFIGS on the topic.");
-        } else if (hasCompactedRecords().get() && hasUnknownWriter()) {
+        } else if (hasCompactedRecords().get() && (hasUnknownWriter() || hasGrown(change))) {
             gaps.add(TopicChange.AddPartitions.COMPACTED);
         }
         return gaps;
+    }
+
+    private boolean hasGrown(TopicChange change) {
+        return growing(change).filter(GrowingTopic::hasGrown).isPresent();
+    }
+
+    private Optional<GrowingTopic> growing(TopicChange change) {
+        return change instanceof TopicChange.AddPartitions add && partitions().isPresent()
+                ? Optional.of(new GrowingTopic(topic, add.count(), atBrokers.ends()))
+                : Optional.empty();
     }
 
     /** Returns empty if the brokers do not say. Blocks when it is first called. */
@@ -199,25 +219,59 @@ public final class TopicReport {
                 .map(known -> known.cleanup().compacts());
     }
 
-    /** Returns what a change would do to each user of the topic, sorted by name. Blocks while the brokers respond. */
-    public SortedMap<String, Impact> impacts(TopicChange change, Confirmations confirmed) {
+    /**
+     * What a change would do.
+     *
+     * @param impacts by the name of the user
+     * @param plan present for more partitions of a topic that the brokers show
+     */
+    public record Prediction(SortedMap<String, Impact> impacts, Optional<GrowthPlan> plan) {}
+
+    /** Predicts a change. Blocks while the brokers respond. */
+    public Prediction predict(TopicChange change, Confirmations confirmed) {
         SortedMap<String, Impact> impacts = new TreeMap<>();
+        Optional<GrowingTopic> growing = growing(change);
+        List<UserSteps.Needs> needs = new ArrayList<>();
+        forEachUser(change, (user, facts) -> {
+            Impact impact = change.impactOn(user, facts, confirmed.of(user.name()));
+            impacts.put(
+                    user.name(),
+                    change instanceof TopicChange.Delete && isGone(user) ? impact.ifItStartsAgain() : impact);
+            growing.ifPresent(known -> needs.add(UserSteps.of(user, known, facts, confirmed.of(user.name()))));
+        });
+        return new Prediction(
+                impacts,
+                growing.map(known ->
+                        GrowthPlan.of(known, needs, hasCompactedRecords().orElse(false), gaps(change))));
+    }
+
+    /** Returns whether an application has stopped, and the brokers have deleted its group. Only its topology is left. */
+    private boolean isGone(TopicUser user) {
+        return atBrokers.gaps().isEmpty()
+                && !atBrokers.groups().contains(user.name())
+                && user.runningTasks().isEmpty()
+                && !user.isChanging();
+    }
+
+    private void forEachUser(TopicChange change, BiConsumer<TopicUser, TopicChange.BrokerFacts> action) {
         List<TopicUser> batch = new ArrayList<>();
+        Downstream downstream =
+                new Downstream(directory, change instanceof TopicChange.AddPartitions ? outputsOfReaders : Set.of());
         int topics = 0;
         for (String name : users.keySet()) {
-            TopicUser user = user(name);
+            TopicUser user = user(name, downstream);
             batch.add(user);
             topics += user.topics().uses().size();
             if (topics >= TOPICS_PER_BATCH || name.equals(users.lastKey())) {
-                impacts.putAll(impacts(change, batch, confirmed));
+                TopicChange.BrokerFacts facts = factsFor(change, batch);
+                batch.forEach(each -> action.accept(each, facts));
                 batch.clear();
                 topics = 0;
             }
         }
-        return impacts;
     }
 
-    private Map<String, Impact> impacts(TopicChange change, List<TopicUser> batch, Confirmations confirmed) {
+    private TopicChange.BrokerFacts factsFor(TopicChange change, List<TopicUser> batch) {
         Set<String> related = batch.stream()
                 .flatMap(change::needsPartitionsOf)
                 .filter(LegalTopicNames::isLegal)
@@ -227,16 +281,13 @@ public final class TopicReport {
                 .filter(any -> partitions().isPresent() && !related.isEmpty())
                 .map(brokers -> brokers.topics().knownPartitionCounts(related))
                 .orElse(Map.of());
-        var facts = new TopicChange.BrokerFacts(
+        return new TopicChange.BrokerFacts(
                 counts,
                 change instanceof TopicChange.AddPartitions
                         && hasCompactedRecords().orElse(false),
                 change instanceof TopicChange.Delete && batch.stream().anyMatch(this::writesTopic)
                         ? createsTopics()
                         : Optional.empty());
-        return batch.stream()
-                .collect(Collectors.toMap(
-                        TopicUser::name, user -> change.impactOn(user, facts, confirmed.of(user.name()))));
     }
 
     private boolean writesTopic(TopicUser user) {
@@ -251,7 +302,7 @@ public final class TopicReport {
                 .flatMap(brokers -> brokers.topics().createsTopics().ofCluster());
     }
 
-    private TopicUser user(String name) {
+    private TopicUser user(String name, Downstream downstream) {
         ApplicationTopics known = directory.of(name);
         ApplicationTopics topics = known.usesOf(topic).isEmpty()
                 ? new ApplicationTopics(
@@ -273,8 +324,16 @@ public final class TopicReport {
                 directory.describedTopologyOf(name),
                 current.map(Application::runningTasks).orElse(Map.of()),
                 protocols(current.map(Application::membership).orElse(Membership.NONE)),
-                current.map(each -> TopicUser.backlog(each.offsets(), topic)).orElse(OptionalLong.empty()),
+                reading(name, current),
+                downstream.withState(topics),
                 isChanging);
+    }
+
+    private Reading reading(String name, Optional<Application> current) {
+        return current.flatMap(each -> Reading.of(each, topic, atBrokers.ends()))
+                .or(() -> Optional.ofNullable(atBrokers.withOffsets().get(name))
+                        .map(commits -> Reading.ofCommits(commits, atBrokers.ends())))
+                .orElse(Reading.UNKNOWN);
     }
 
     private static List<GroupType> protocols(Membership membership) {

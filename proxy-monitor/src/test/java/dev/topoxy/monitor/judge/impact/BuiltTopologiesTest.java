@@ -2,36 +2,17 @@ package dev.topoxy.monitor.judge.impact;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.topoxy.filters.coordinator.version.TopologySummary;
-import dev.topoxy.filters.testkit.ClientTopology;
-import dev.topoxy.filters.topology.InternalTopics;
-import dev.topoxy.filters.topology.PartialTopology;
-import dev.topoxy.filters.topology.TopicFlow;
-import dev.topoxy.filters.topology.TopologyNames;
-import dev.topoxy.filters.topology.layout.DescribedTopology;
 import dev.topoxy.monitor.judge.impact.Condition.Name;
 import dev.topoxy.monitor.judge.impact.Impact.Outcome;
-import dev.topoxy.monitor.model.application.Application;
-import dev.topoxy.monitor.model.topic.TopicCollector;
 import dev.topoxy.monitor.observe.traffic.TopicUse;
-import java.time.Duration;
-import java.time.Instant;
-import java.util.ArrayList;
-import java.util.EnumSet;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.Properties;
-import java.util.Set;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.common.GroupType;
 import org.apache.kafka.streams.StreamsBuilder;
-import org.apache.kafka.streams.StreamsConfig;
 import org.apache.kafka.streams.kstream.JoinWindows;
 import org.apache.kafka.streams.kstream.KStream;
 import org.apache.kafka.streams.kstream.KeyValueMapper;
@@ -49,33 +30,12 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Predicts for optimized topologies that Kafka Streams has built what it does if {@code in} grows from 4 to 8 partitions.
  * {@code TopicChangesIT} confirms predictions with real applications.
  */
-class BuiltTopologiesTest {
+class BuiltTopologiesTest extends AbstractGrowthTest {
 
     private static final String SHUFFLED = "shop-shuffled-repartition";
-    private static final Duration MINUTE = Duration.ofMinutes(1);
-    private static final Instant NOW = Instant.parse("2030-01-01T00:00:00Z");
-
-    /** The topics that the application reads through a pattern, with their partitions. */
-    private final Map<String, Integer> matched = new HashMap<>();
-
-    /** The topics that do not have 4 partitions. The brokers do not show those with a negative number. */
-    private final Map<String, Integer> sizes = new HashMap<>();
-
-    private final List<TopicUse.Use> earlier = new ArrayList<>();
-    private final Set<Name> confirmed = EnumSet.of(Name.EARLIEST);
-    private List<GroupType> protocols = List.of(GroupType.CLASSIC);
-    private OptionalLong backlog = OptionalLong.of(0);
-    private int runningTasks = 4;
-    private boolean isDescribed = true;
-    private boolean isChanging;
-    private boolean isCompacted;
 
     private static Named<Consumer<StreamsBuilder>> topology(String name, Consumer<StreamsBuilder> logic) {
         return Named.of(name, logic);
-    }
-
-    private static KStream<String, String> in(StreamsBuilder builder) {
-        return builder.stream("in");
     }
 
     static Stream<Named<Consumer<StreamsBuilder>>> withState() {
@@ -330,53 +290,5 @@ class BuiltTopologiesTest {
 
     private Outcome outcome(Consumer<StreamsBuilder> logic) {
         return impact(logic).outcome();
-    }
-
-    private Impact impact(Consumer<StreamsBuilder> logic) {
-        StreamsBuilder builder = new StreamsBuilder();
-        logic.accept(builder);
-        Properties optimized = new Properties();
-        optimized.put(StreamsConfig.TOPOLOGY_OPTIMIZATION_CONFIG, StreamsConfig.OPTIMIZE);
-        ClientTopology client = ClientTopology.of("shop", builder.build(optimized));
-        TopicFlow flow = TopicFlow.of("shop", client.description());
-        List<String> changelogs = PartialTopology.of(client.joined()).changelogs();
-        TopicCollector topics = new TopicCollector("shop").described(summary(client, flow));
-        topics.allChangelogs(changelogs);
-        TopicUser user = new TopicUser(
-                topics.traffic(snapshot()).collect(),
-                Optional.of(new DescribedTopology(
-                        "shop",
-                        flow,
-                        Set.copyOf(InternalTopics.of(client.description()).all()),
-                        isDescribed)),
-                flow.subtopologies().stream().collect(Collectors.toMap(TopicFlow.Subtopology::id, any -> runningTasks)),
-                protocols,
-                backlog,
-                isChanging);
-        TopicChange change = new TopicChange.AddPartitions("in", 8);
-        Map<String, Integer> partitions = new HashMap<>();
-        change.needsPartitionsOf(user).forEach(topic -> {
-            boolean isMissing = InternalTopics.isChangelog("shop", topic) && !changelogs.contains(topic);
-            partitions.put(topic, isMissing ? 0 : matched.getOrDefault(topic, sizes.getOrDefault(topic, 4)));
-        });
-        partitions.values().removeIf(size -> size < 0);
-        return change.impactOn(user, new TopicChange.BrokerFacts(partitions, isCompacted, Optional.empty()), confirmed);
-    }
-
-    private static TopologySummary summary(ClientTopology client, TopicFlow flow) {
-        InternalTopics internal = InternalTopics.of(client.description());
-        List<String> reads = internal.excludeFrom(TopologyNames.allSourceTopics(client.description()));
-        List<String> writes = internal.excludeFrom(
-                TopologyNames.sinkTopics(client.description().subtopologies()));
-        return new TopologySummary(
-                "", 0, NOW, 1, 0, 0, reads, Set.of(), writes, List.copyOf(internal.all()), List.of(), Map.of(), flow);
-    }
-
-    private Application snapshot() {
-        List<TopicUse.Use> uses = new ArrayList<>(earlier);
-        matched.keySet().forEach(topic -> uses.add(new TopicUse.Use(topic, TopicUse.Kind.READ, NOW)));
-        return Application.builder("shop", NOW)
-                .topicUse(new TopicUse(uses, List.of(), Optional.empty(), Optional.empty()))
-                .build();
     }
 }

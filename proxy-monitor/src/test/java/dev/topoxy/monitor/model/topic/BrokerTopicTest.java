@@ -64,7 +64,7 @@ class BrokerTopicTest {
         cluster.commit("idle", "orders", 0, 0);
         readers.addAll(Set.of("first", "last"));
 
-        assertThat(BrokerTopic.ask(cluster, "orders", () -> {}).withOffsets()).isEqualTo(readers);
+        assertThat(BrokerTopic.ask(cluster, "orders", () -> {}).withOffsets()).containsOnlyKeys(readers);
         // At 50 ms each, and with as many lookups of coordinators, 40 requests take 4 seconds.
         assertThat(cluster.responseSizes).hasSizeLessThan(40).allMatch(offsets -> offsets <= 10_000);
     }

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-class TopicUserTest {
+class ReadingTest {
 
     private final PartitionBuilder partition =
             new PartitionBuilder(new TopicPartition("in", 0), PartitionState.CURRENT);
@@ -29,12 +29,12 @@ class TopicUserTest {
                 .consumedPerSecond(OptionalDouble.of(rate))
                 .build();
 
-        assertThat(TopicUser.backlog(Offsets.group(offsets), "in")).hasValue(backlog);
+        assertThat(Reading.backlog(Offsets.group(offsets))).hasValue(backlog);
     }
 
     @Test
     void without_offsets_the_backlog_is_unknown() {
-        assertThat(TopicUser.backlog(Offsets.group(partition.build()), "in")).isEmpty();
-        assertThat(TopicUser.backlog(Offsets.group(), "in")).isEmpty();
+        assertThat(Reading.backlog(Offsets.group(partition.build()))).isEmpty();
+        assertThat(Reading.backlog(Offsets.group())).isEmpty();
     }
 }
