@@ -27,7 +27,8 @@ import org.awaitility.Awaitility;
 
 /**
  * Times the answer for a topic at a warm gateway, with a tenth of a number of applications and then with all. Each has a
- * description and one simulated member, which fetches and commits. Ten applications share an input topic.
+ * description and one simulated member, which fetches and commits. Ten applications share an input topic. Then
+ * times the answer for a large topic of a distant broker.
  */
 final class TopicBenchmark {
 
@@ -63,7 +64,7 @@ final class TopicBenchmark {
         double millis = 0;
         try (KafkaCluster cluster = KafkaCluster.start(
                         ClusterSpec.of(KafkaArtifacts.V4_3).withJvmArgs(ChildJvm.shortLived("-Xms512m", "-Xmx1g")));
-                ProxyProcess gateway = gateway(cluster, admin, directory);
+                ProxyProcess gateway = gateway(cluster.bootstrap(KafkaBroker.INTERNAL), admin, directory);
                 BackgroundLoad load = new BackgroundLoad()) {
             Coordinators.awaitReady(cluster);
             cluster.createTopics(
@@ -82,10 +83,10 @@ final class TopicBenchmark {
                 System.out.printf(Locale.ROOT, "%12d  %19.1f ms  %33.1f ms%n", size, millis, whole);
             }
         }
-        System.exit(millis < LIMIT_MILLIS ? 0 : 1);
+        System.exit(millis < LIMIT_MILLIS && LargeTopicBenchmark.isQuick(directory) ? 0 : 1);
     }
 
-    private static ProxyProcess gateway(KafkaCluster cluster, String admin, Path directory) throws IOException {
+    static ProxyProcess gateway(String brokers, String admin, Path directory) throws IOException {
         String listen = "127.0.0.1:" + FreePorts.consecutive(ProxyProcess.PORTS);
         Path config = Files.writeString(directory.resolve("topoxy.yaml"), """
             mode: gateway
@@ -95,8 +96,7 @@ final class TopicBenchmark {
                 bootstrap.servers: %s
                 listen: %s
                 topology.description: {group.streams.topology.description.class: memory}
-            """.formatted(
-                        admin, cluster.bootstrap(KafkaBroker.INTERNAL), listen));
+            """.formatted(admin, brokers, listen));
         return ProxyProcess.withConfig(config, listen, directory.resolve("topoxy.log"));
     }
 
