@@ -98,6 +98,11 @@ final class Operator {
         deleteLocalState();
     }
 
+    /** Returns the output of the command that the risk {@code offsets_expire} has in the manual. */
+    String exportOffsets() throws IOException {
+        return paste(fromManual("risks.md", "kafka-consumer-groups.sh --reset-offsets") + " --dry-run" + CONNECTION);
+    }
+
     /** Follows "Move offsets". */
     void moveOffsets(List<String> lines) throws IOException {
         stop();

@@ -44,6 +44,8 @@ final class StateFixes {
     static Map<String, Fix> all() {
         Map<String, Fix> all = new LinkedHashMap<>();
         all.put("saved_offsets_classic", operator -> new StateFixes(operator, "classic").savedOffsetsOfClassicGroup());
+        all.put("saved_offsets_streams", operator -> new StateFixes(operator, "streams").savedOffsetsOfInputs());
+        all.put("saved_offsets_manual", operator -> new StateFixes(operator, "streams").savedOffsetsOfAllTopics());
         all.put("skipped_records", operator -> new StateFixes(operator, "classic").skippedRecords());
         all.put("repeated_records", operator -> new StateFixes(operator, "classic").repeatedRecords());
         all.put("own_topic", operator -> new StateFixes(operator, "streams").rebuildWithOwnTopic());
@@ -63,6 +65,17 @@ final class StateFixes {
         assertOffsetsAreRestored(
                 this::appendByNewKey,
                 () -> operator.paste(ShellCommand.SHOW_OFFSETS.with(app.name).orElseThrow()));
+    }
+
+    private void savedOffsetsOfInputs() throws Exception {
+        assertOffsetsAreRestored(
+                Losses.append(app, "all"),
+                () -> operator.paste(
+                        ShellCommand.SHOW_STREAMS_OFFSETS.with(app.name).orElseThrow()));
+    }
+
+    private void savedOffsetsOfAllTopics() throws Exception {
+        assertOffsetsAreRestored(this::appendByNewKey, operator::exportOffsets);
     }
 
     /** Without the offsets of its repartition topic, this store would get records twice. */
