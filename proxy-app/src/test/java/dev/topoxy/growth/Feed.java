@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -72,6 +73,13 @@ final class Feed implements AutoCloseable {
     synchronized void pause() {
         isRunning = false;
         producers.forEach(KafkaProducer::flush);
+    }
+
+    /** Returns the number of partitions that the producer of an application believes a topic to have. */
+    synchronized int partitionsKnownFor(String application, String topic) {
+        return Objects.requireNonNull(byApplication.get(application))
+                .partitionsFor(topic)
+                .size();
     }
 
     synchronized int ticks() {

@@ -111,6 +111,13 @@ final class Platform implements AutoCloseable {
                     .until(() -> run("topic", arguments), answer -> answer.output.matches("(?s)(\\{|Topic ).*"));
         }
 
+        Answer checkProtocol(String application) {
+            return patiently("an answer about " + application)
+                    .until(
+                            () -> run("check-protocol", application),
+                            answer -> answer.output.contains(application + ": "));
+        }
+
         void publish(ShapeApp app) throws IOException {
             Path file = Files.writeString(
                     directory.resolve(app.id + ".txt"),

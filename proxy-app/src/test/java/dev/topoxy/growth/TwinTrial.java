@@ -6,9 +6,7 @@ import static dev.topoxy.growth.Platform.patiently;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.topoxy.growth.Platform.Answer;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -21,7 +19,7 @@ import java.util.stream.Stream;
  */
 final class TwinTrial {
 
-    /** Clients find new partitions within {@code metadata.max.age.ms} of their start. */
+    /** Clients find new partitions within {@code metadata.max.age.ms}. */
     private static final Duration METADATA_AGE = Duration.ofSeconds(315);
 
     /** With the streams protocol, they find them within a few heartbeats. */
@@ -115,18 +113,17 @@ final class TwinTrial {
         try (Feed feed = new Feed(shape, platform.cluster.bootstrap(), ids(all.stream()))) {
             all.forEach(ShapeApp::start);
             patiently("the start of " + shape).until(() -> all.stream().allMatch(TwinTrial::hasStarted));
-            Instant found = Instant.now().plus(METADATA_AGE);
             changes.keySet().removeIf(app -> app.failure().isPresent());
             warmUp(feed);
             Map<ShapeApp, Answer> answers = new LinkedHashMap<>();
             for (ShapeApp app : changes.keySet()) {
                 answers.put(app, askAndChange(app, feed));
             }
+            boolean waitsForMetadata = changes.values().stream().anyMatch(Change::waitsForMetadata);
             happensWithin(
-                    changes.values().stream().anyMatch(Change::waitsForMetadata)
-                            ? Collections.max(List.of(HEARTBEATS, Duration.between(Instant.now(), found)))
-                            : HEARTBEATS,
-                    () -> changes.entrySet().stream().allMatch(each -> hasSettled(each.getKey(), each.getValue())));
+                    waitsForMetadata ? METADATA_AGE : HEARTBEATS,
+                    () -> changes.entrySet().stream()
+                            .allMatch(each -> hasSettled(each.getKey(), each.getValue(), feed)));
             all.forEach(ShapeApp::resume);
             awaitTicks(feed, Feed.ROUND + 6);
             feed.pause();
@@ -168,7 +165,7 @@ final class TwinTrial {
     private Answer askAndChange(ShapeApp app, Feed feed) throws Exception {
         Change change = changes.getOrDefault(app, Change.SWITCH);
         if (change.equals(Change.SWITCH)) {
-            Answer answer = gateway.run("check-protocol", app.id);
+            Answer answer = gateway.checkProtocol(app.id);
             app.stop();
             app.settings.put("group.protocol", "streams");
             app.start();
@@ -197,11 +194,13 @@ final class TwinTrial {
         return shape.sizeOf(change.input) + change.added;
     }
 
-    private boolean hasSettled(ShapeApp app, Change change) {
-        boolean neverFinds = shape.logic() == Shape.Logic.GLOBAL_JOIN && change.input.equals("b");
+    /** Returns whether the application and its producer have found the new partitions, or never will. */
+    private boolean hasSettled(ShapeApp app, Change change, Feed feed) {
+        String topic = app.topic(change.input);
+        boolean isGlobal = shape.logic() == Shape.Logic.GLOBAL_JOIN && change.input.equals("b");
         return app.failure().isPresent()
-                || neverFinds
-                || (change.twist != Twist.OLD_PRODUCER && app.reads(app.topic(change.input), target(change) - 1));
+                || (feed.partitionsKnownFor(app.id, topic) == target(change)
+                        && (isGlobal || app.reads(topic, target(change) - 1)));
     }
 
     private List<Outcome> compare(Feed feed, Map<ShapeApp, Answer> answers) {
