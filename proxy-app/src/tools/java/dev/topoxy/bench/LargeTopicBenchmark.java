@@ -25,6 +25,7 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
+import org.awaitility.Awaitility;
 
 /** Times {@code topic --partitions} for a topic with many partitions and groups, while each request is delayed. */
 final class LargeTopicBenchmark {
@@ -79,7 +80,10 @@ final class LargeTopicBenchmark {
                             new NewTopic("other", OFFSETS_PER_GROUP, (short) 1)))
                     .all()
                     .get();
-            NewTopics.awaitLogs(admin, List.of("large"), PARTITIONS);
+            Awaitility.await("the broker to create the logs")
+                    .atMost(Duration.ofMinutes(10))
+                    .ignoreExceptions()
+                    .untilAsserted(() -> NewTopics.awaitLogs(admin, List.of("large"), PARTITIONS));
             for (int group = 0; group < GROUPS; group++) {
                 String topic = group % 2 == 0 ? "large" : "other";
                 int first = group % 4 == 0 ? PARTITIONS - OFFSETS_PER_GROUP : 0;
