@@ -63,7 +63,7 @@ class GrowthPlanPageTest extends AbstractPageTest {
                 .allSatisfy(text -> assertThat(printed.replace("`", "")).containsIgnoringWhitespaces(text));
         assertThat(textsOf(".growth-steps .chip")).hasSize(printed.split("\\d\\. \\[", -1).length - 1);
 
-        browser.click(".growth-steps input[value='shop:earliest']");
+        browser.click(".growth-steps input[value=\"shop:earliest\"]");
         awaitText(".growth-steps", "You have confirmed earliest");
 
         brokers.partitions = 2;
