@@ -105,12 +105,20 @@ class FollowedPlansIT {
     void the_printed_steps_alone_give_right_results(@TempDir Path directory) throws Exception {
         try (Platform platform = new Platform(directory)) {
             Platform.Proxy gateway = platform.start("gateway", "memory", ALLOW);
+            var shell = new OperatorShell(directory, Map.of("BOOTSTRAP_SERVERS", platform.cluster.bootstrap()));
             for (String protocol : List.of("classic", "streams")) {
                 for (Case each : CASES) {
                     String id = "plan." + protocol + "." + each.name;
                     begin(id, () -> {
                         ShapeApp app = new ShapeApp(id, each.shape, protocol, List.of(gateway.bootstrap));
-                        follow(platform, gateway, app, each, line -> applyWithoutTool(platform, line));
+                        // This case has both kinds of commands.
+                        boolean runsTools = each.name.equals("count");
+                        follow(
+                                platform,
+                                gateway,
+                                app,
+                                each,
+                                runsTools ? shell::paste : line -> applyWithoutTool(platform, line));
                     });
                 }
             }

@@ -469,8 +469,8 @@ class PastedCommandsIT {
     }
 
     /**
-     * {@code AclScriptIT} runs the script of {@code topoxy acls}, and {@code TopicAdviceIT} runs the commands for Topoxy's
-     * own topics.
+     * {@code AclScriptIT} runs the script of {@code topoxy acls}, {@code TopicAdviceIT} the commands for Topoxy's own
+     * topics, and {@code FollowedPlansIT} those in the steps of {@code topoxy topic}.
      */
     @Test
     void no_other_text_names_a_tool_of_kafka() throws IOException {
@@ -479,6 +479,7 @@ class PastedCommandsIT {
                 assertThat(files.filter(file -> Files.isRegularFile(file)
                                 && !file.endsWith("ShellCommand.java")
                                 && !file.endsWith("AclScript.java")
+                                && !file.endsWith("StepCommands.java")
                                 && !file.endsWith("TopicAdvice.java")))
                         .allSatisfy(file -> assertThat(file)
                                 .content(StandardCharsets.UTF_8)
