@@ -23,6 +23,7 @@ class RestartedReplaysTest {
             "blocked-processor",
             "closed-a",
             "large-record-a",
+            "listener-ends",
             "open-transaction",
             "poison-consumer",
             "poison-restarts-a",

@@ -9,7 +9,6 @@ import dev.topoxy.monitor.model.expectation.DiagnosisTimeouts;
 import dev.topoxy.monitor.model.offset.GroupOffsets;
 import dev.topoxy.monitor.model.offset.PartitionOffsets;
 import dev.topoxy.monitor.model.offset.PositionHistory;
-import dev.topoxy.monitor.model.progress.GroupProgress.EarlierTopics;
 import dev.topoxy.monitor.observe.group.RetentionPeriods;
 import dev.topoxy.monitor.observe.offset.ClockReading;
 import dev.topoxy.monitor.observe.offset.GroupDeletion;
@@ -29,6 +28,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -55,6 +55,7 @@ public final class ClusterOffsets {
 
     private final ProgressRecovery recall;
     private final int maxPartitions;
+    private Consumer<String> saveSoon = group -> {};
     private Map<String, OffsetQuestions> questions = new HashMap<>();
     private Map<String, OffsetQuestions> lastQuestions = Map.of();
 
@@ -94,12 +95,13 @@ public final class ClusterOffsets {
     }
 
     /**
-     * Saves the following across a restart of the proxy: which groups have offsets, since when their records wait, and
-     * their positions.
+     * Saves the following across a restart of the proxy: which groups have offsets and in which topics, since when their
+     * records wait, and their positions.
      */
     public void keepIn(Checkpoints checkpoints) {
         positionHistories.keepIn(checkpoints);
         checkpoints.register("progress", SavedProgress.class, this::toSave, recall::restore);
+        saveSoon = checkpoints::saveSoon;
     }
 
     /**
@@ -122,12 +124,7 @@ public final class ClusterOffsets {
     public static GroupOffsets withoutHistory(Application known, ObservedOffsets polled) {
         ClockReading now = new ClockReading(0, known.time());
         return new GroupProgress(now.millis())
-                .update(
-                        GroupSituation.of(known, polled, now),
-                        Mode.VIEWER,
-                        Integer.MAX_VALUE,
-                        EarlierTopics.REMEMBERED,
-                        any -> false)
+                .update(GroupSituation.of(known, polled, now), Mode.VIEWER, Integer.MAX_VALUE, true, any -> false)
                 .offsets();
     }
 
@@ -143,8 +140,11 @@ public final class ClusterOffsets {
         boolean hearsOthers = !isAlone && application.observed().whyIncomplete().isEmpty();
         // If the observations of another proxy do not arrive, that proxy may export any partition that was not last
         // read through this proxy.
-        Predicate<PartitionOffsets> isReadHere = each -> !each.readElsewhere()
-                && (isAlone ? each.readAt().isAfter(Instant.EPOCH) : sources.hasCarried(each.name()));
+        Optional<GroupProgress> known = progress.find(application.name());
+        Predicate<PartitionOffsets> wasRead = each -> each.readAt().isAfter(Instant.EPOCH)
+                || known.filter(group -> group.runsWithout(each.topic())).isPresent();
+        Predicate<PartitionOffsets> isReadHere =
+                each -> !each.readElsewhere() && (isAlone ? wasRead.test(each) : sources.hasCarried(each.name()));
         return application
                 .offsets()
                 .only(each -> sources.exports(each.name()) && (hearsOthers || isReadHere.test(each)));
@@ -191,6 +191,9 @@ public final class ClusterOffsets {
         String name = known.name();
         deletions.byToolElsewhere(name).ifPresent(time -> positionHistories.deletedByTool(name, time));
         GroupProgress.Result result = advance(known, sources.merged());
+        if (result.hasOtherTopics()) {
+            saveSoon.accept(name);
+        }
         Optional<GroupDeletion> elsewhere = deletions.noticedElsewhere(name, sources);
         if (result.isDeleted()) {
             tracker.deleted(name);
@@ -220,11 +223,12 @@ public final class ClusterOffsets {
         GroupProgress last = progress.use(known.name());
         GroupProgress next = last == null ? new GroupProgress(group.now().millis()) : last;
         int before = next.size();
+        recall.unused(known.name()).ifPresent(next::restoreTopics);
         if (!facts.partitions().isEmpty()) {
             recall.complete(known.name(), next);
         }
         GroupProgress.Result result =
-                next.update(group, mode, maxPartitions, recall.earlierTopics(known), tracker::isOfDeletedTopic);
+                next.update(group, mode, maxPartitions, tracker.hasAllCommits(known.name()), tracker::isOfDeletedTopic);
         if (next.size() == 0 && !group.hasMembers()) {
             progress.remove(known.name());
         } else if (last == null || next.size() != before) {

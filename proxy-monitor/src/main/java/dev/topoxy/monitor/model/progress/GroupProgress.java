@@ -3,7 +3,6 @@ package dev.topoxy.monitor.model.progress;
 import dev.topoxy.filters.support.HumanReadable;
 import dev.topoxy.monitor.model.application.Application;
 import dev.topoxy.monitor.model.expectation.DiagnosisTimeouts;
-import dev.topoxy.monitor.model.member.MemberState;
 import dev.topoxy.monitor.model.offset.GroupOffsets;
 import dev.topoxy.monitor.model.offset.PartitionOffsets;
 import dev.topoxy.monitor.model.progress.PartitionProgress.Condition;
@@ -18,7 +17,6 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -41,21 +39,12 @@ final class GroupProgress {
     private static final String TOPICS_UNKNOWN =
             "Topoxy has restarted, and is asking the brokers in which topics the group has offsets.";
 
-    /** How a proxy knows the topics that a group read before the proxy started. */
-    enum EarlierTopics {
-        /** The monitor's saved state names them, or the offsets come from the brokers anyway. */
-        REMEMBERED,
-        /** The brokers have yet to list the group's committed offsets. */
-        UNKNOWN,
-        LISTED
-    }
-
     private final long createdAt;
     private final Map<TopicPartition, PartitionProgress> partitions = new HashMap<>();
     private final Map<String, List<String>> companions = new HashMap<>();
-
-    /** The plain consumers that ran before this proxy started, if it remembers nothing of that time. */
-    private final Set<String> olderThanProxy = new HashSet<>();
+    private final TopicsBeforeStart topicsBeforeStart = new TopicsBeforeStart();
+    private CountedTopics topics = CountedTopics.NONE;
+    private CountedTopics savedTopics = CountedTopics.NONE;
 
     private final LearnedBaselines baselines = new LearnedBaselines();
     private JobSchedule schedule = JobSchedule.NONE;
@@ -78,6 +67,7 @@ final class GroupProgress {
      * The result of an update.
      *
      * @param isDeleted whether the brokers have dropped the last committed offset or topic of the group
+     * @param hasOtherTopics whether the {@link CountedTopics} have changed
      * @param undated returns the offsets of overdue records whose age must be queried from the brokers. Each partition
      *     is only returned once.
      */
@@ -85,6 +75,7 @@ final class GroupProgress {
             GroupOffsets offsets,
             Function<OffsetSources, OffsetQuestions> questions,
             boolean isDeleted,
+            boolean hasOtherTopics,
             Supplier<Map<TopicPartition, Long>> undated) {}
 
     /**
@@ -107,6 +98,19 @@ final class GroupProgress {
 
     synchronized int size() {
         return partitions.size();
+    }
+
+    /** Returns whether the group runs without a topic that still counts. */
+    synchronized boolean runsWithout(String topic) {
+        return topics.abandoned().contains(topic) || topics.mayBeRetired().contains(topic);
+    }
+
+    /** Adds the topics that an earlier run of this proxy has saved. Unlike the rest, they need no current offsets. */
+    synchronized void restoreTopics(SavedProgress saved) {
+        if (!topicsBeforeStart.hasCheckpoint()) {
+            topicsBeforeStart.restore(saved);
+            savedTopics = new CountedTopics(saved.topics(), Set.of(), Set.of());
+        }
     }
 
     /** Adds what an earlier run of this proxy has learned. */
@@ -138,17 +142,39 @@ final class GroupProgress {
             return Optional.empty();
         }
         List<WaitingRecords> records = List.copyOf(waiting.values());
-        Optional<SavedProgress.Job> job = SavedProgress.Job.of(schedule, now);
+        Map<String, Integer> allTopics = new HashMap<>(topicsBeforeStart.saved());
+        allTopics.putAll(topics.partitions());
         return Optional.of(new SavedProgress(
-                hasHadMembers, isShareGroup, commits, records, companions, Map.of(), baselines.list(now), job));
+                hasHadMembers,
+                isShareGroup,
+                commits,
+                records,
+                allTopics,
+                companionsToSave(records),
+                Map.of(),
+                baselines.list(now),
+                SavedProgress.Job.of(schedule, now)));
     }
 
-    /** Adds the latest observations, and assesses each partition. */
+    /** Leaves out the companions of topics that are read in time, because they change with each restart of a member. */
+    private Map<String, List<String>> companionsToSave(List<WaitingRecords> waiting) {
+        return Stream.concat(waiting.stream().map(WaitingRecords::topic), topics.abandoned().stream())
+                .filter(topic ->
+                        companions.containsKey(topic) && !topics.mayBeRetired().contains(topic))
+                .distinct()
+                .collect(Collectors.toMap(topic -> topic, companions::get));
+    }
+
+    /**
+     * Adds the latest observations, and assesses each partition.
+     *
+     * @param hasAllCommits whether the brokers have listed the group's offsets
+     */
     synchronized Result update(
             GroupSituation seen,
             Mode mode,
             int maxPartitions,
-            EarlierTopics earlierTopics,
+            boolean hasAllCommits,
             Predicate<ObservedPartition> isOfDeletedTopic) {
         Duration followedFor = Duration.ofMillis(seen.now().millis() - createdAt);
         GroupSituation group = committedBeforeStart && !DiagnosisTimeouts.BEFORE_START.isOverAfter(followedFor)
@@ -157,16 +183,13 @@ final class GroupProgress {
         commits = group.commits();
         hasHadMembers = group.hasHadMembers();
         isShareGroup = group.isShareGroup();
-        Stream<TopicPartition> recalled =
-                earlier.keySet().stream().filter(name -> companions.containsKey(name.topic()));
-        if (earlierTopics != EarlierTopics.REMEMBERED) {
-            noteOlderMembers(group, followedFor);
-        }
+        topicsBeforeStart.update(group, followedFor, topics.partitions().keySet());
+        Stream<TopicPartition> recalled = Stream.concat(
+                earlier.keySet().stream().filter(name -> companions.containsKey(name.topic())),
+                topicsBeforeStart.savedPartitions(maxPartitions));
         PartitionSelection selection =
-                new PartitionSelection(group, partitions, companions, olderThanProxy, recalled, isOfDeletedTopic);
-        boolean lacksTopics = earlierTopics == EarlierTopics.UNKNOWN
-                && !olderThanProxy.isEmpty()
-                && selection.countsWholeTopics(mode);
+                new PartitionSelection(group, partitions, companions, topicsBeforeStart, recalled, isOfDeletedTopic);
+        boolean lacksTopics = !hasAllCommits && topicsBeforeStart.needList() && selection.countsWholeTopics(mode);
         List<ReadPartition> selected =
                 selection.partitions(mode).limit(maxPartitions + 1L).toList();
         List<ReadPartition> read = selected.subList(0, Math.min(selected.size(), maxPartitions));
@@ -174,6 +197,7 @@ final class GroupProgress {
         companions
                 .keySet()
                 .retainAll(read.stream().map(each -> each.name().topic()).collect(Collectors.toSet()));
+        topics = group.hasPlainConsumers() ? CountedTopics.of(read, selection) : CountedTopics.NONE;
 
         baselines.expire(group.now().millis());
         CommitRhythm rhythm = baselines.rhythm();
@@ -208,16 +232,17 @@ final class GroupProgress {
                 snapshot(figures, group, rhythm, whyCut),
                 sources -> new OffsetsToQuery(group, rhythm, sources).questions(figures, mayWait, lacksTopics),
                 read.isEmpty() && !group.hasMembers() && selection.hasLostPartitions(),
+                takeChangeOfTopics(followedFor),
                 () -> takeUndated(figures));
     }
 
-    private void noteOlderMembers(GroupSituation group, Duration followedFor) {
-        // Later, the start of a member may just have been forgotten.
-        if (!DiagnosisTimeouts.RESTART.isOverAfter(followedFor)) {
-            TopicCompanions.ofUnknownAge(group.application()).forEach(olderThanProxy::add);
+    /** Returns true once for each change. While the members reconnect after a restart, the topics only seem to change. */
+    private boolean takeChangeOfTopics(Duration followedFor) {
+        if (topicsBeforeStart.isSettling(followedFor) || topics.equals(savedTopics)) {
+            return false;
         }
-        olderThanProxy.removeIf(id ->
-                group.isStreams() || group.isShareGroup() || group.application().stateOf(id) == MemberState.GONE);
+        savedTopics = topics;
+        return true;
     }
 
     private synchronized Map<TopicPartition, Long> takeUndated(List<PartitionFigures> figures) {

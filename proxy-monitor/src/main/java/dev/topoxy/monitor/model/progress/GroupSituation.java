@@ -99,6 +99,11 @@ record GroupSituation(
         return protocol.isPresent() ? protocol.get() == Protocol.SHARE : facts.isShareGroup();
     }
 
+    /** Returns whether the members are consumers that may each subscribe to topics of their own. */
+    boolean hasPlainConsumers() {
+        return hasHadMembers && !isStreams() && !isShareGroup();
+    }
+
     boolean hasMembers() {
         return !memberStates.isEmpty();
     }

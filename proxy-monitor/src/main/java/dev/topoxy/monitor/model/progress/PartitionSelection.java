@@ -56,20 +56,19 @@ final class PartitionSelection {
     /**
      * Selects the partitions for one diagnosis.
      *
-     * @param recalled the partitions whose records waited before this proxy started, limited to the topics that have an
-     *     entry in the companions map
+     * @param recalled the partitions that the group's checkpoint names
      */
     PartitionSelection(
             GroupSituation group,
             Map<TopicPartition, PartitionProgress> history,
             Map<String, List<String>> companions,
-            Set<String> olderThanProxy,
+            TopicsBeforeStart beforeStart,
             Stream<TopicPartition> recalled,
             Predicate<ObservedPartition> isOfDeletedTopic) {
         this.group = group;
         this.history = history;
         application = group.application();
-        this.companions = new TopicCompanions(application, companions, olderThanProxy, this::lastGain);
+        this.companions = new TopicCompanions(application, companions, beforeStart, this::lastGain);
         owners = new PartitionOwners(application.membership().members(), application.observed());
         seesAllInstances = !group.hasMembers()
                 || (application.membership().processes().isPresent()
@@ -140,10 +139,11 @@ final class PartitionSelection {
      * proxy started, or a deployment may have dropped it. Both leave the same offsets and subscriptions behind.
      */
     private boolean mayBeRetired(List<ReadPartition> ofTopic) {
-        return companions.areGuessed()
+        String topic = ofTopic.get(0).facts().topic();
+        return companions.beforeStart().isGuessed(topic)
                 && ofTopic.stream().allMatch(ReadPartition::isOnlyListed)
                 && !known.values().stream().allMatch(ReadPartition::isOnlyListed)
-                && !isSubscribed(ofTopic.get(0).facts().topic());
+                && !isSubscribed(topic);
     }
 
     /** Returns whether partitions count even if no known client reads them. */
@@ -187,15 +187,19 @@ final class PartitionSelection {
             return true;
         }
         long readAt = readAt(partitions);
-        boolean runsWithoutThem = !isWanted
-                && group.hasHadMembers()
-                && DiagnosisTimeouts.RESTART.isOverAfter(Duration.ofMillis(lastReadAt - readAt));
+        boolean runsWithoutThem = !isWanted && runsWithout(partitions);
         // For a partition that comes from the monitor's saved state, nothing is known until the brokers have answered.
         boolean isRecalled = isWanted && readAt == ClockReading.NEVER;
         boolean hasCommits = partitions.stream()
                 .map(each -> each.facts().commit())
                 .anyMatch(commit -> commit.isPresent() ? commit.get().offset() >= 0 : isRecalled);
         return !runsWithoutThem && (hasCommits || awaitFirstCommit(partitions, readAt));
+    }
+
+    /** Returns whether the group has gone on reading for some time since it last read any of these partitions. */
+    boolean runsWithout(List<ReadPartition> partitions) {
+        return group.hasHadMembers()
+                && DiagnosisTimeouts.RESTART.isOverAfter(Duration.ofMillis(lastReadAt - readAt(partitions)));
     }
 
     private boolean awaitFirstCommit(List<ReadPartition> partitions, long readAt) {

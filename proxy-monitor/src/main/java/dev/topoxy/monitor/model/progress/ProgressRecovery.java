@@ -3,9 +3,7 @@ package dev.topoxy.monitor.model.progress;
 import dev.topoxy.core.limit.BoundedMap;
 import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.filters.support.ModelClock;
-import dev.topoxy.monitor.model.application.Application;
 import dev.topoxy.monitor.model.expectation.DiagnosisTimeouts;
-import dev.topoxy.monitor.model.progress.GroupProgress.EarlierTopics;
 import dev.topoxy.monitor.observe.offset.OffsetTracker;
 import dev.topoxy.monitor.observe.offset.StoppedGroups.Candidate;
 import dev.topoxy.monitor.observe.offset.StoppedGroups.Source;
@@ -42,7 +40,6 @@ final class ProgressRecovery {
     /** The saved progress of the groups whose current offsets are not known yet. */
     private final BoundedMap<String, Restored> restored;
 
-    private boolean hasStore;
     private volatile boolean hasLooked;
     private volatile boolean listsGroups = true;
 
@@ -88,13 +85,6 @@ final class ProgressRecovery {
         }
     }
 
-    EarlierTopics earlierTopics(Application application) {
-        if (hasStore || application.discovered().isPresent()) {
-            return EarlierTopics.REMEMBERED;
-        }
-        return tracker.hasAllCommits(application.name()) ? EarlierTopics.LISTED : EarlierTopics.UNKNOWN;
-    }
-
     private Duration uptime() {
         return Duration.ofMillis(tracker.now().millis());
     }
@@ -106,7 +96,6 @@ final class ProgressRecovery {
      * @param observed returns the groups that this proxy or another one already monitors
      */
     void lookForStoppedGroups(Checkpoints checkpoints, Supplier<Set<String>> observed) {
-        hasStore = checkpoints.hasStore();
         // With a description store, the saved state names the groups that used this proxy. The groups that still run
         // send a heartbeat soon, so a shorter wait is enough.
         DiagnosisTimeouts toConnect = checkpoints.hasStore() ? DiagnosisTimeouts.HEARTBEAT : DiagnosisTimeouts.RESTART;

@@ -17,7 +17,8 @@ import java.util.TreeMap;
  * @param hasHadMembers false for consumers that assign their partitions themselves
  * @param commits false if only the group's fetches show its progress. This is saved because, after a restart, a group
  *     that has stopped committing looks like a group that never commits.
- * @param companions the {@link TopicCompanions} of the topics whose records wait
+ * @param topics the number of partitions of each topic that a group of plain consumers reads
+ * @param companions the {@link TopicCompanions} of the topics whose records wait, or whose consumer has ended
  * @param normalDelays the normal delay of each topic. Earlier releases wrote this map instead of {@code habits}.
  */
 record SavedProgress(
@@ -25,6 +26,7 @@ record SavedProgress(
         boolean isShareGroup,
         boolean commits,
         List<WaitingRecords> waiting,
+        Map<String, Integer> topics,
         Map<String, List<String>> companions,
         Map<String, Duration> normalDelays,
         List<LearnedBaseline> habits,
@@ -59,9 +61,15 @@ record SavedProgress(
                 .sorted(PartitionScoped.BY_NAME)
                 .limit(MAX_PARTITIONS)
                 .toList();
-        companions = new TreeMap<>(companions);
-        companions
-                .keySet()
-                .retainAll(waiting.stream().map(WaitingRecords::topic).toList());
+        topics = firstTopics(topics);
+        companions = firstTopics(companions);
+    }
+
+    private static <V> Map<String, V> firstTopics(Map<String, V> byTopic) {
+        TreeMap<String, V> first = new TreeMap<>(byTopic);
+        while (first.size() > MAX_PARTITIONS) {
+            first.pollLastEntry();
+        }
+        return first;
     }
 }

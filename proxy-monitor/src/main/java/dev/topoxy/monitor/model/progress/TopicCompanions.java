@@ -14,7 +14,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.BinaryOperator;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -31,20 +30,17 @@ import java.util.stream.Stream;
  * also run at the same time as the last consumer. They are not companions, because they started later and only take
  * over the work of other members.
  *
- * <p>A proxy that remembers nothing from before its start has not seen a topic's last consumer. The members that are
- * older than the proxy then count as the companions. That is a guess, so the topic raises no alarm.
- *
  * <p>Kafka Streams has no listeners that end on their own: its assignor hands out all input topics of the topology. So
  * once the members' assignments are known, they alone say which topics count, whenever the members have started.
  *
  * @param byTopic the member ids of each topic's companions, which {@link #update} changes
- * @param olderThanProxy the ids of the members that ran before this proxy started, if it remembers nothing of that time
+ * @param beforeStart guesses the companions of a topic whose last consumer this proxy has not seen
  * @param lastGain returns when a member last got a partition that it did not have before
  */
 record TopicCompanions(
         Application application,
         Map<String, List<String>> byTopic,
-        Set<String> olderThanProxy,
+        TopicsBeforeStart beforeStart,
         Function<Member, Instant> lastGain) {
 
     /** Bounds the memory for a large group. */
@@ -68,7 +64,9 @@ record TopicCompanions(
             }
         } else if (!ids(member -> application.stateOf(member) == MemberState.RUNNING)
                 .isEmpty()) {
-            byTopic.computeIfAbsent(topic, unseen -> ids(member -> olderThanProxy.contains(member.id())));
+            byTopic.computeIfAbsent(
+                    topic,
+                    unseen -> ids(member -> beforeStart.guessCompanions(topic).contains(member.id())));
             byTopic.computeIfPresent(topic, (same, known) -> {
                 List<String> left = ids(member ->
                         mayMissTopics(member) && (known.contains(member.id()) || hasRejoined(member, readAt)));
@@ -76,11 +74,6 @@ record TopicCompanions(
             });
         }
         return byTopic.containsKey(topic);
-    }
-
-    /** Returns whether the companions of a topic that this proxy has never seen read are only a guess. */
-    boolean areGuessed() {
-        return !olderThanProxy.isEmpty();
     }
 
     /** Returns whether a member may be meant to run beside the reader of a topic that no member is assigned. */

@@ -160,14 +160,104 @@ class AbandonedTopicsTest {
 
     @Test
     void a_store_keeps_the_topic_across_a_restart_of_the_proxy() {
-        world.checkpoints = Optional.of(LastingRecords.likeFiles(world::now));
-        world.restartProxy();
+        useStore();
         abandonClicks(1);
 
         world.restartProxy();
         world.run(10);
 
         world.run(400, () -> assertThat(status()).as("at %s", world.now()).isEqualTo(Status.CRITICAL));
+    }
+
+    private void useStore() {
+        world.checkpoints = Optional.of(LastingRecords.likeFiles(world::now));
+        world.restartProxy();
+    }
+
+    /** The second listener starts after the first checkpoint. A negative time ends it after the crash. */
+    @ParameterizedTest
+    @ValueSource(ints = {-1, 0, 20, 50, 80, 110})
+    void a_crash_of_the_proxy_hides_no_listener_that_has_ended(int secondsUntilCrash) {
+        world.protocol = Protocol.CONSUMER;
+        useStore();
+        start(ORDERS, MORE_ORDERS);
+        world.run(60);
+        SimulatedConsumer clicks = start(CLICKS);
+        world.run(60);
+
+        if (secondsUntilCrash < 0) {
+            world.restartProxy();
+            clicks.crash();
+        } else {
+            clicks.stop();
+            world.run(secondsUntilCrash);
+            world.restartProxy();
+        }
+
+        world.run(60);
+        world.run(400, () -> assertThat(status()).as("at %s", world.now()).isNotEqualTo(Status.HEALTHY));
+    }
+
+    @Test
+    void a_store_keeps_the_topic_of_an_ended_listener_until_its_first_records_arrive() {
+        world.protocol = Protocol.CONSUMER;
+        useStore();
+        world.input = second -> world.log(ORDERS).append(5);
+        world.log(CLICKS).append(5);
+        SimulatedConsumer clicks = start(CLICKS);
+        start(ORDERS, MORE_ORDERS);
+        world.run(120);
+        clicks.stop();
+        world.run(400);
+
+        world.restartProxy();
+        world.run(400);
+        feed();
+        world.run(240);
+
+        expectAlarm(60);
+    }
+
+    @Test
+    void a_store_that_was_lost_is_like_none() {
+        world.protocol = Protocol.CONSUMER;
+        useStore();
+        abandonClicks(1);
+
+        useStore();
+
+        world.run(60, () -> assertThat(status()).as("at %s", world.now()).isNotEqualTo(Status.HEALTHY));
+        expectDoubt(300);
+    }
+
+    @Test
+    void a_topic_in_doubt_raises_no_alarm_after_the_next_restart() {
+        world.protocol = Protocol.CONSUMER;
+        abandonClicks(1).stop();
+        start(ORDERS, MORE_ORDERS);
+        world.run(400);
+        useStore();
+        world.run(400);
+
+        world.restartProxy();
+
+        world.run(60, () -> assertThat(world.problems()).isEmpty());
+        expectDoubt(300);
+    }
+
+    @Test
+    void a_crash_of_the_proxy_brings_back_no_topic_that_was_just_retired() {
+        world.protocol = Protocol.CONSUMER;
+        useStore();
+        SimulatedConsumer old = start(CLICKS, ORDERS, MORE_ORDERS);
+        world.run(120);
+        old.stop();
+        start(ORDERS, MORE_ORDERS);
+        world.run(80);
+
+        world.restartProxy();
+
+        expectDropped();
     }
 
     /** A closed Streams instance does not leave its group, so it is still listed when the next version starts. */
@@ -181,8 +271,7 @@ class AbandonedTopicsTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void a_streams_application_retires_the_topic_that_its_next_version_drops(boolean proxyRestarts) {
-        world.checkpoints = Optional.of(LastingRecords.likeFiles(world::now));
-        world.restartProxy();
+        useStore();
         SimulatedConsumer old = start(GroupKind.STREAMS, CLICKS);
         world.run(120);
 
@@ -367,8 +456,7 @@ class AbandonedTopicsTest {
     @Test
     void a_store_keeps_a_topic_retired_across_a_restart_of_the_proxy() {
         world.protocol = Protocol.CONSUMER;
-        world.checkpoints = Optional.of(LastingRecords.likeFiles(world::now));
-        world.restartProxy();
+        useStore();
         abandonClicks(1).stop();
         start(ORDERS, MORE_ORDERS);
         world.run(400);
