@@ -256,7 +256,7 @@ public record ApplicationSummary(
                 Numbers.whole(application.lagPerMinute()),
                 Numbers.millis(offsets.timeToCatchUp()),
                 countByState(offsets),
-                tasks.isEmpty() ? null : new TaskCount(running, tasks.size()),
+                tasks.isEmpty() || application.hasUnknownTasks() ? null : new TaskCount(running, tasks.size()),
                 Instances.of(application),
                 application.instances().isPartial(),
                 application.discovered().map(Discovered::of).orElse(null),

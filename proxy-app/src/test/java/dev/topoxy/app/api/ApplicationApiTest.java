@@ -13,6 +13,7 @@ import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.filters.deploy.Deployment;
 import dev.topoxy.filters.deploy.TopologyChanges;
 import dev.topoxy.filters.deploy.WaitReason;
+import dev.topoxy.filters.testkit.TestClient;
 import dev.topoxy.filters.topology.diff.Consequence;
 import dev.topoxy.monitor.StubbedModel;
 import dev.topoxy.monitor.observe.group.GroupRegistry;
@@ -21,6 +22,7 @@ import dev.topoxy.monitor.observe.telemetry.ApplicationMetrics.StreamProcess;
 import dev.topoxy.monitor.observe.telemetry.ApplicationMetrics.StreamThread;
 import dev.topoxy.monitor.testkit.Clocks;
 import dev.topoxy.monitor.testkit.GlobalTables;
+import dev.topoxy.monitor.testkit.Heartbeats;
 import dev.topoxy.monitor.testkit.ReportedMetrics;
 import dev.topoxy.testkit.FreePorts;
 import java.io.BufferedReader;
@@ -38,6 +40,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.OptionalLong;
+import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData;
+import org.apache.kafka.common.message.StreamsGroupHeartbeatResponseData;
 import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
@@ -55,13 +59,14 @@ class ApplicationApiTest {
     private final ReportedMetrics metrics = new ReportedMetrics("shop");
     private final GlobalTables tables = new GlobalTables();
     private final HeapShare share = AdminPorts.share();
+    private final GroupRegistry registry =
+            new GroupRegistry(HeapShare.unlimited(), System::nanoTime, InstantSource.system());
     private Optional<AdminServer> server = Optional.empty();
     private volatile @Nullable Deployment deployment;
     private StubbedModel.Running model;
 
     @BeforeEach
     void start() throws IOException {
-        GroupRegistry registry = new GroupRegistry(HeapShare.unlimited(), System::nanoTime, InstantSource.system());
         model = new StubbedModel(registry, Clocks.wall(() -> ReportedMetrics.NOW))
                 .metrics(metrics)
                 .waits(tables)
@@ -115,6 +120,37 @@ class ApplicationApiTest {
         assertThat(shop.path("estimates").toString()).isEqualTo("[\"lag\",\"recordsInPerSecond\"]");
         assertThat(shop.has("version")).as("unknown values are left out").isFalse();
         assertThat(json(APPLICATIONS + "?search=other").path("total").asInt()).isZero();
+    }
+
+    @Test
+    void the_number_of_tasks_is_unknown_while_the_tasks_of_a_member_are() throws Exception {
+        observe(withTask(heartbeat("known"), 0));
+        observe(heartbeat("unknown"));
+        assertThat(json(APPLICATIONS).at("/applications/0").has("tasks")).isFalse();
+
+        observe(withTask(heartbeat("unknown"), 1));
+        assertThat(json(APPLICATIONS).at("/applications/0/tasks/total").asInt()).isEqualTo(2);
+    }
+
+    private static StreamsGroupHeartbeatRequestData heartbeat(String member) {
+        return new StreamsGroupHeartbeatRequestData()
+                .setGroupId("shop")
+                .setMemberId(member)
+                .setMemberEpoch(1);
+    }
+
+    private static StreamsGroupHeartbeatRequestData withTask(StreamsGroupHeartbeatRequestData request, int partition) {
+        return request.setActiveTasks(List.of(new StreamsGroupHeartbeatRequestData.TaskIds()
+                        .setSubtopologyId("0")
+                        .setPartitions(List.of(partition))))
+                .setStandbyTasks(List.of())
+                .setWarmupTasks(List.of());
+    }
+
+    private void observe(StreamsGroupHeartbeatRequestData request) {
+        Heartbeats.observe(
+                registry, request, new StreamsGroupHeartbeatResponseData().setMemberEpoch(1), TestClient.ALICE);
+        model.diagnose();
     }
 
     @Test

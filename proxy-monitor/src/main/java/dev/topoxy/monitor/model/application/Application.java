@@ -327,6 +327,12 @@ public record Application(
         return tasks;
     }
 
+    /** Returns whether a running member may have tasks that {@link #activeTasks} lacks. */
+    public boolean hasUnknownTasks() {
+        return membership.members().stream()
+                .anyMatch(member -> member.tasks().isEmpty() && stateOf(member) == MemberState.RUNNING);
+    }
+
     /** Returns whether there are any {@link #activeTasks}. In most cases, this avoids the cost of sorting them. */
     public boolean hasActiveTasks() {
         return membership.members().stream().anyMatch(member -> !member.active().isEmpty())
