@@ -57,7 +57,7 @@ function Thread({instance, thread, spans, start, now}) {
 function responseTime({broker, address, responseMs, overdueMs}) {
   const usual = responseMs === undefined ? 'not measured' : duration(Math.max(1, responseMs));
   return html`<li class=${Math.max(responseMs ?? 0, overdueMs) >= SLOW_MS ? 'text-warning' : ''}>
-    Broker ${broker} (${readable(address, 60)}): ${usual}${overdueMs >= SLOW_MS && `, ${duration(overdueMs)} overdue`}</li>`;
+    Broker ${broker} (${readable(address, 60)}): ${usual}${responseMs !== undefined && ' in the last minute'}${overdueMs >= SLOW_MS && `, ${duration(overdueMs)} overdue`}</li>`;
 }
 
 /** What each present thread has done in the last minutes, on one time axis, and how long the brokers take. */

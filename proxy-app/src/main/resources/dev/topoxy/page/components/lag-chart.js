@@ -65,7 +65,8 @@ export function LagChart({timeline, app, highlighted}) {
     `${peaks[i - 1]?.until === time ? 'L' : 'M'}${x(time).toFixed(2)} ${y(value)}H${x(until).toFixed(2)}`);
   const isKnown = lines.length > 0 || peaks.length > 0;
   const path = line => 'M' + line.map(point => point.join(' ')).join('L') + 'h0';
-  const extent = ({time, last}) => ({left: x(Date.parse(time)) + '%', right: 100 - x(Date.parse(last)) + '%'});
+  const extent = ({time, last, state}) =>
+    ({left: x(Date.parse(time)) + '%', right: 100 - x(state === 'open' ? end : Date.parse(last)) + '%'});
   const classOf = event => `${event.type} ${event.severity} ${event === highlighted ? 'highlighted' : ''}`;
 
   function move(event) {

@@ -2,7 +2,11 @@
 
 import {withStorage} from './storage.js';
 
-export const NO_RESPONSE = 'The proxy does not respond.';
+const NO_RESPONSE = 'The proxy does not respond.';
+const LATE_RESPONSE = 'The proxy is running, but this answer is late. It may be waiting for the brokers.';
+
+/** The proxy sends something on each event stream at least every three seconds. */
+const ALIVE_MS = 6_000;
 
 const SILENCE_MS = 45_000;
 const FIRST_EVENT_MS = 5_000;
@@ -11,6 +15,7 @@ const FIRST_EVENT_MS = 5_000;
 let accepted = withStorage(() => sessionStorage.getItem('token')) ?? '';
 let token = accepted;
 let onUnauthorized = () => {};
+let streamedAt = -Infinity;
 
 /** An error response, or a proxy that does not respond. If it is `permanent`, another attempt would fail, too. */
 class ApiError extends Error {
@@ -71,6 +76,11 @@ async function request(path, signal, method = 'GET', body = undefined) {
   return response;
 }
 
+/** Says why a response is overdue. An event stream shows whether the proxy itself is silent. */
+export function whyOverdue() {
+  return Date.now() - streamedAt < ALIVE_MS ? LATE_RESPONSE : NO_RESPONSE;
+}
+
 /** Like {@link getText}, but fails if the proxy stays silent. */
 export async function pollText(path, signal) {
   const silence = new AbortController();
@@ -78,7 +88,7 @@ export async function pollText(path, signal) {
   try {
     return await getText(path, AbortSignal.any([signal, silence.signal]));
   } catch (error) {
-    throw silence.signal.aborted ? new ApiError(NO_RESPONSE) : error;
+    throw silence.signal.aborted ? new ApiError(whyOverdue()) : error;
   } finally {
     clearTimeout(timer);
   }
@@ -121,6 +131,7 @@ export async function* serverSentEvents(path, signal) {
       }
       // The proxy sends a comment every few seconds. Without any, the connection is lost although it looks open.
       expectData(SILENCE_MS);
+      streamedAt = Date.now();
       unread += value;
       const messages = unread.split(/\r?\n\r?\n/);
       unread = messages.pop();

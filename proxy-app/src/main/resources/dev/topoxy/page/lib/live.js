@@ -2,7 +2,7 @@
 // overdue. A connection can prove that data is old, but never that it is current: only the time of the data does.
 
 import {useLayoutEffect, useRef, useState} from './preact.js';
-import {NO_RESPONSE, pollText, serverSentEvents} from './api.js';
+import {pollText, serverSentEvents, whyOverdue} from './api.js';
 
 /** Time between two requests for a document. */
 const REFRESH_MS = 10_000;
@@ -123,7 +123,7 @@ class Source {
     const {error} = this.#failure;
     const overdue = error !== undefined || now >= Math.min(this.#silentAt, expiresAt);
     const expired = this.#heardAt >= expiresAt ? 'Topoxy has no newer diagnosis.' : undefined;
-    const lateness = now >= this.#silentAt ? NO_RESPONSE : expired;
+    const lateness = now >= this.#silentAt ? whyOverdue() : expired;
     const reason = error?.message ?? (now >= this.#patientUntil ? lateness : undefined);
     const state = {data, asOf, overdue, reason, ...this.#failure};
     states.set(this, state);

@@ -27,6 +27,9 @@ class FreshPageTest extends AbstractPageTest {
     private static final String STATUS = ".live .text";
     private static final String CHECK_DELETION = ".topic-change button[type=button]";
 
+    /** Finds the paths of the documents that arrive as events. */
+    private static final Pattern STREAMED = Pattern.compile("applications(/shop)?$");
+
     /** Finds a function at the top level of a module, and its name. */
     private static final Pattern FUNCTION = Pattern.compile("(?ms)(?<=^|^export )function (\\w+)\\(.*?^}");
 
@@ -109,7 +112,7 @@ class FreshPageTest extends AbstractPageTest {
         awaitText(view.element, view.changedText);
 
         // Only what the view still shows is requested again.
-        browser.evaluate("proxy.requests = proxy.requests.filter(path => /applications(\\/shop)?$/.test(path))");
+        browser.evaluate("proxy.requests = proxy.requests.filter(path => RegExp('" + STREAMED + "').test(path))");
         pass(12);
         List<String> paths = texts(browser.evaluate("[...new Set(proxy.requests)]"));
         assertThat(paths).contains("api/v1/clusters", "api/v1/caller");
@@ -120,7 +123,9 @@ class FreshPageTest extends AbstractPageTest {
             browser.evaluate("proxy.holds = path => path === `" + path + "`; 0");
             pass(24);
             assertThat(text(STATUS)).as("while %s is held", path).isEqualTo("Stale");
-            assertThat(text(".stale-banner")).contains("The proxy does not respond.");
+            assertThat(text(".stale-banner"))
+                    .as("while %s is held", path)
+                    .contains(STREAMED.matcher(path).find() ? "does not respond" : "this answer is late");
 
             browser.evaluate("proxy.holds = () => false; 0");
             pass(2);
@@ -282,7 +287,7 @@ class FreshPageTest extends AbstractPageTest {
     @Test
     void a_search_that_hangs_says_so_and_opens_nothing_later() {
         open("main", ".application-table");
-        browser.evaluate("proxy.holds = path => path.includes('/search'); 0");
+        browser.evaluate("proxy.holds = () => true; 0");
         browser.type(".search input", "shop");
         browser.press("Enter");
         browser.await("proxy.requests.some(path => path.includes('/search'))");
@@ -316,6 +321,23 @@ class FreshPageTest extends AbstractPageTest {
         assertThat(pointAt("03:12:39")).contains(":40 600 records");
         assertThat(pointAt("03:11:00")).contains(":00 34,000 records");
         browser.screenshot(Path.of("target", "page", "restart.png"));
+    }
+
+    @Test
+    void the_band_of_an_open_problem_reaches_the_current_lag() {
+        open("main", ".application-table");
+        browser.evaluate("""
+            const problem = (state, last) => ({type: 'problem', kind: 'falling_behind', severity: 'critical', title: state,
+              text: '', count: 1, instances: [], time: '2026-12-17T03:00:00Z', last, state});
+            proxy.edit = (path, data) => path.includes('/timeline') ? {...data,
+              events: [problem('open', '2026-12-17T03:12:10Z'), problem('ended', '2026-12-17T03:12:10Z')]} : null;
+            location.hash = '#/%s/timeline?hours=1';
+            """.formatted(SHOP));
+
+        await(".lag-chart .band");
+        assertThat(texts(browser.evaluate("[...document.querySelectorAll('.band')].map(band => band.style.right)")))
+                .hasSize(2)
+                .containsOnlyOnce("0%");
     }
 
     /** Points at a time of the chart, which reaches from 02:55:00 to 03:12:40, and returns the text that appears. */
