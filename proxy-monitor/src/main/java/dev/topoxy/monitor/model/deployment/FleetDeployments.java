@@ -157,15 +157,11 @@ public final class FleetDeployments implements KnownDeployments {
                         all.stream().flatMap(each -> each.newMembers().stream()).toList()));
     }
 
-    /**
-     * Returns the value on which all proxies with members of the group agree. A proxy of an earlier release does not send
-     * its value.
-     */
+    /** Returns the value on which all proxies with members of the group agree. */
     @Override
     public Optional<TopologyChanges> setting(String groupId) {
         Optional<Setting> own = settingHere(groupId);
-        if (!settings.isSentForAllMembers(groupId)
-                || (own.isEmpty() && fleet.whyMembersAreMissing(groupId).isPresent())) {
+        if (own.isEmpty() && fleet.whyMembersAreMissing(groupId).isPresent()) {
             return Optional.empty();
         }
         List<Setting> values = SharedSection.both(own, settings.current(groupId)).stream()

@@ -47,7 +47,7 @@ public final class MemberLog {
     /**
      * The data about a group that a proxy sends to the other proxies.
      *
-     * @param settled unused, but proxies of 0.8.0 cannot read this record without it
+     * @param settled unused, but proxies of 0.9.0 cannot read this record without it
      */
     record Section(Optional<MemberChanges> facts, Instant settled) {}
 

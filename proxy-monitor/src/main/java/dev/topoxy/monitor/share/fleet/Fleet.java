@@ -436,13 +436,6 @@ public final class Fleet {
                 .anyMatch(summary -> summary.sectionNames().contains(section));
     }
 
-    boolean hasSectionForAllMembers(String groupId, String section) {
-        return membersOf(
-                        groupId,
-                        summary -> isCurrent(summary) && !summary.sectionNames().contains(section))
-                .isEmpty();
-    }
-
     private Duration age(Summary summary) {
         return Duration.ofNanos(nanoTime.getAsLong() - summary.receivedNanos());
     }

@@ -19,7 +19,7 @@ import org.apache.kafka.common.Uuid;
  */
 final class ReportsCodec {
 
-    /** Unused bytes after the remaining records of a restore, which proxies of 0.8.0 send and expect. */
+    /** Unused bytes after the remaining records of a restore, which version 1 of a summary has. */
     private static final int RESTORE_PADDING = 2 * Long.BYTES;
 
     private ReportsCodec() {}

@@ -85,11 +85,6 @@ public final class SharedSection<T extends Record> {
         return fleet.groupIdsElsewhere().stream().filter(this::isSent).toList();
     }
 
-    /** Returns whether each other proxy that reports members of a group also sends this section. */
-    public boolean isSentForAllMembers(String groupId) {
-        return fleet.hasSectionForAllMembers(groupId, name);
-    }
-
     private List<T> values(String groupId, Predicate<Snapshot<T>> which) {
         List<Snapshot<T>> all = snapshots(groupId);
         return all.isEmpty()

@@ -4,8 +4,8 @@ import java.io.IOException;
 
 /**
  * The first fields of a summary: a list of members, a list of rebalances, and a number of processes. No proxy uses
- * their content, because the section {@link SummarySections#MEMBERSHIP} has all of it. But proxies of 0.8.0 fill them,
- * and cannot read a summary without them.
+ * their content, because the section {@link SummarySections#MEMBERSHIP} has all of it. But they are part of version 1:
+ * each release expects them, and those up to 0.8.0 have filled them.
  */
 final class SummaryPreamble {
 

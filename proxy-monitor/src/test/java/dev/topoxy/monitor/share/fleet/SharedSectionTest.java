@@ -143,18 +143,16 @@ class SharedSectionTest {
     }
 
     @Test
-    void a_proxy_of_an_earlier_release_is_noticed_by_its_members_without_the_section() throws IOException {
+    void a_section_only_lists_the_groups_for_which_it_is_sent() throws IOException {
         Heartbeats.observe(
                 sidecar.fleet.groups(),
                 new StreamsGroup("shop").join("m1"),
                 new StreamsGroupHeartbeatResponseData().setMemberId("m1").setMemberEpoch(1),
                 TestClient.ALICE);
         sidecar.sendTo(viewer);
-        assertThat(viewer.shared.isSentForAllMembers("shop")).isFalse();
         assertThat(viewer.shared.groupIds()).isEmpty();
 
         sidecar.commit("shop", 1).sendTo(viewer);
-        assertThat(viewer.shared.isSentForAllMembers("shop")).isTrue();
         assertThat(viewer.shared.groupIds()).containsExactly("shop");
     }
 
