@@ -36,6 +36,8 @@ jobs:
       - uses: actions/checkout@v5
         with:
           persist-credentials: false
+          # .ci/build-last-release needs the history.
+          fetch-depth: 0
       - run: git config --global --add safe.directory "$PWD"
       - run: apt-get update && apt-get install -y --no-install-recommends maven openjdk-17-jdk-headless
       - uses: actions/setup-java@v5

@@ -43,9 +43,10 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * A proxy of the last release and one of this build share a {@code kafka} store or a plugin, as they do during an
- * upgrade. It only runs if {@value #EARLIER} is the absolute path of the unpacked distribution of that release.
+ * upgrade. It only runs if {@value #EARLIER} is the absolute path of the unpacked distribution of that release, which
+ * {@code .ci/build-last-release} prints.
  */
-@Tag("long")
+@Tag("rest")
 @EnabledIfSystemProperty(named = EarlierReleaseIT.EARLIER, matches = ".+")
 class EarlierReleaseIT {
 
@@ -53,6 +54,9 @@ class EarlierReleaseIT {
     private static final String PLUGINS = "dev.topoxy.productplugin.SharedPlugins";
     private static final String KAFKA_STORE =
             "group.streams.topology.description.class: kafka, plugin.config: {topic: upgrade-topologies, fleet.topic: upgrade-fleet}";
+
+    /** Makes this build request the metrics that 0.9.0 requests by default. */
+    private static final String SAME_METRICS = "accept.rocksdb.crash.risk: true";
 
     /** An application, as shown by the proxy that it uses and by the other one. */
     private record Running(StreamsApp app, ShownApplication atOwnProxy, ShownApplication atOtherProxy) {
@@ -75,7 +79,7 @@ class EarlierReleaseIT {
         Coordinators.awaitReady(cluster);
         try (ProxyProcess earlier =
                         startProxy(Optional.of(Path.of(System.getProperty(EARLIER))), earlierAdmin, KAFKA_STORE);
-                ProxyProcess current = startProxy(Optional.empty(), currentAdmin, KAFKA_STORE)) {
+                ProxyProcess current = startProxy(Optional.empty(), currentAdmin, KAFKA_STORE, SAME_METRICS)) {
             try {
                 for (String protocol : List.of("streams", "classic")) {
                     startApplication("upgrade-earlier-" + protocol, protocol, earlier, earlierAdmin, currentAdmin);
@@ -290,16 +294,21 @@ class EarlierReleaseIT {
     }
 
     private ProxyProcess startProxy(Optional<Path> build, int admin, String store) throws IOException {
+        return startProxy(build, admin, store, "");
+    }
+
+    private ProxyProcess startProxy(Optional<Path> build, int admin, String store, String telemetry)
+            throws IOException {
         String listen = "127.0.0.1:" + FreePorts.consecutive(ProxyProcess.PORTS);
-        Path config = Files.writeString(
-                directory.resolve(admin + ".yaml"), """
+        Path config = Files.writeString(directory.resolve(admin + ".yaml"), """
                 admin: {listen: 127.0.0.1:%d, publish: anyone}
                 clusters:
                   - bootstrap.servers: %s
                     listen: %s
                     topology.description: {%s}
-                    telemetry: {interval.ms: 5000}
-                """.formatted(admin, cluster.bootstrap(), listen, store));
+                    telemetry: {interval.ms: 5000, %s}
+                """.formatted(
+                        admin, cluster.bootstrap(), listen, store, telemetry));
         Files.deleteIfExists(log(admin));
         return ProxyProcess.start(build, List.of("--config", config.toString()), Map.of(), listen, log(admin));
     }
