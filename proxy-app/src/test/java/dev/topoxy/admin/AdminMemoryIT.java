@@ -36,7 +36,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the admin port of a proxy with a heap of 64 MB and stored descriptions of the maximum size. */
-@Tag("rest")
+@Tag("long")
 class AdminMemoryIT {
 
     private static final int GROUPS = 12;

@@ -35,7 +35,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the admin port of a proxy with running applications. */
-@Tag("long")
+@Tag("rest")
 class AdminPortIT {
 
     private static final ObjectMapper MAPPER = new ObjectMapper();

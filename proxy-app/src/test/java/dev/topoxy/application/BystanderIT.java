@@ -55,7 +55,7 @@ import org.junit.jupiter.api.Test;
  * <p>{@code -Dtopoxy.bystander.fault} selects another {@link Fault}, {@code -Dtopoxy.bystander.apart=true} gives each
  * victim its own gateway, and {@code -Dtopoxy.bystander.build} names another unpacked distribution.
  */
-@Tag("rest")
+@Tag("long")
 class BystanderIT {
 
     private static final Fault FAULT = Fault.valueOf(System.getProperty("topoxy.bystander.fault", "KILLED"));

@@ -43,7 +43,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Real applications that keep committing while something is wrong, beside some that only look alike. */
-@Tag("rest")
+@Tag("long")
 class FalseAllClearIT {
 
     private static final String INPUT = "all-clear-in";

@@ -41,7 +41,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Makes the mistakes of a new user of docs/sidecars.md, with a broker that has TLS, logins and ACLs. */
-@Tag("long")
+@Tag("rest")
 class SidecarMistakesIT {
 
     private static final String MUTUAL_TLS = "MUTUAL";

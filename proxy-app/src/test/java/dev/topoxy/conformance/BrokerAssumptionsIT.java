@@ -51,7 +51,7 @@ import org.junit.jupiter.api.Test;
  * Checks, without a proxy, behavior of brokers that Topoxy relies on although the protocol does not promise it.
  * docs/kafka-assumptions.md names the code that a failure affects.
  */
-@Tag("long")
+@Tag("rest")
 class BrokerAssumptionsIT {
 
     private static final ClusterSpec RELEASE = ClusterSpec.of(KafkaArtifacts.checkedOr(KafkaArtifacts.V4_4));

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Checks versions with {@code check-topology}, and then deploys them to see whether the proxy agrees. */
-@Tag("long")
+@Tag("rest")
 class CheckTopologyIT {
 
     @TempDir

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Follows docs/plugins.md as the author of a plugin does: with Maven and the unpacked archive, outside the checkout. */
-@Tag("long")
+@Tag("rest")
 class ExamplePluginIT {
 
     @TempDir

@@ -45,7 +45,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * in the environment and the name of the configuration file are not ASCII.
  */
 @EnabledOnOs(OS.LINUX)
-@Tag("long")
+@Tag("rest")
 class ReleaseIT {
 
     private static final String USER = "topoxy";

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests a proxy process that runs out of a resource. */
-@Tag("rest")
+@Tag("long")
 class ExhaustionIT {
 
     private static final int API_VERSIONS = 3;

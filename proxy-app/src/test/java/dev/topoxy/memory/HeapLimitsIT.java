@@ -42,7 +42,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Sends requests that use as much heap as possible to a proxy with a heap of 64 MB and no throttling. */
-@Tag("rest")
+@Tag("long")
 @Tag("heavy")
 class HeapLimitsIT {
 

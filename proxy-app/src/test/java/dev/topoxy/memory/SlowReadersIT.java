@@ -34,7 +34,7 @@ import org.junit.jupiter.api.Test;
  * Tests clients that fetch hundreds of megabytes and read one kilobyte per second. With {@code -Dslow.megabytes=1024},
  * each of them fetches a gigabyte.
  */
-@Tag("rest")
+@Tag("long")
 @Tag("heavy")
 class SlowReadersIT {
 

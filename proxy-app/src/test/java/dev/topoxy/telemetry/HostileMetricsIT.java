@@ -45,7 +45,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Forged and oversized metrics. */
-@Tag("rest")
+@Tag("long")
 class HostileMetricsIT {
 
     private static final String RECORDS = "stream.topic.records.consumed.total";

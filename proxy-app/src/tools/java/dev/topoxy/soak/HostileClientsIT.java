@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Short attacks on the distribution with a heap of 64 MB. They are too short to compare latencies; {@link Soak} does. */
-@Tag("rest")
+@Tag("long")
 @Tag("heavy")
 class HostileClientsIT {
 
