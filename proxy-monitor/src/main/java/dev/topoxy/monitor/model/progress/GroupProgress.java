@@ -183,7 +183,7 @@ final class GroupProgress {
         commits = group.commits();
         hasHadMembers = group.hasHadMembers();
         isShareGroup = group.isShareGroup();
-        topicsBeforeStart.update(group, followedFor, topics.partitions().keySet());
+        topicsBeforeStart.noteMembers(group, followedFor);
         Stream<TopicPartition> recalled = Stream.concat(
                 earlier.keySet().stream().filter(name -> companions.containsKey(name.topic())),
                 topicsBeforeStart.savedPartitions(maxPartitions));
@@ -198,6 +198,7 @@ final class GroupProgress {
                 .keySet()
                 .retainAll(read.stream().map(each -> each.name().topic()).collect(Collectors.toSet()));
         topics = group.hasPlainConsumers() ? CountedTopics.of(read, selection) : CountedTopics.NONE;
+        topicsBeforeStart.retain(topics.partitions().keySet(), followedFor);
 
         baselines.expire(group.now().millis());
         CommitRhythm rhythm = baselines.rhythm();

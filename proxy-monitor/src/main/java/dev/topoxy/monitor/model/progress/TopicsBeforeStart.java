@@ -30,6 +30,9 @@ final class TopicsBeforeStart {
     private Set<String> withSavedCompanions = Set.of();
     private boolean hasCheckpoint;
 
+    /** Outlasts their ids, because a classic consumer stays a companion when it returns under a new one. */
+    private boolean hasHadOlderMembers;
+
     boolean hasCheckpoint() {
         return hasCheckpoint;
     }
@@ -40,22 +43,24 @@ final class TopicsBeforeStart {
         withSavedCompanions = Set.copyOf(progress.companions().keySet());
     }
 
-    /**
-     * Notes which members are older than this proxy, and forgets the saved topics that no longer count.
-     *
-     * @param counted the topics that counted at the last diagnosis
-     */
-    void update(GroupSituation group, Duration followedFor, Set<String> counted) {
-        // Later, the start of a member may just have been forgotten.
-        if (DiagnosisTimeouts.RESTART.isOverAfter(followedFor)) {
-            saved.keySet().retainAll(counted);
-        } else {
-            TopicCompanions.ofUnknownAge(group.application()).forEach(olderMembers::add);
-        }
+    /** Notes which members are older than this proxy. */
+    void noteMembers(GroupSituation group, Duration followedFor) {
         Application application = group.application();
+        // Later, the start of a member may just have been forgotten.
+        if (!DiagnosisTimeouts.RESTART.isOverAfter(followedFor)) {
+            TopicCompanions.ofUnknownAge(application).forEach(olderMembers::add);
+        }
         olderMembers.removeIf(id -> !group.hasPlainConsumers()
                 || application.discovered().isPresent()
                 || application.stateOf(id) == MemberState.GONE);
+        hasHadOlderMembers |= !olderMembers.isEmpty();
+    }
+
+    /** Forgets the saved topics that no longer count, once the members have had time to connect. */
+    void retain(Set<String> counted, Duration followedFor) {
+        if (!isSettling(followedFor)) {
+            saved.keySet().retainAll(counted);
+        }
     }
 
     /** Returns whether the members that read the saved topics may not have connected yet. */
@@ -86,6 +91,6 @@ final class TopicsBeforeStart {
 
     /** Returns whether the companions of a topic that this proxy has never seen read are only a guess. */
     boolean isGuessed(String topic) {
-        return !olderMembers.isEmpty() && !withSavedCompanions.contains(topic);
+        return hasHadOlderMembers && !withSavedCompanions.contains(topic);
     }
 }

@@ -246,10 +246,31 @@ class AbandonedTopicsTest {
     }
 
     @Test
+    void a_topic_stays_in_doubt_when_a_member_returns_under_a_new_id() {
+        abandonClicks(1).stop();
+        SimulatedConsumer orders = start(ORDERS, MORE_ORDERS);
+        world.run(400);
+        useStore();
+        // The new proxy sees a rebalance, but no start of the member.
+        orders.rejoin();
+        orders.reassign(ORDERS, MORE_ORDERS);
+        world.run(180);
+        expectDoubt(10);
+
+        orders.rejoin();
+        orders.reassign(ORDERS, MORE_ORDERS);
+
+        world.run(60);
+        expectDoubt(400);
+    }
+
+    @Test
     void a_crash_of_the_proxy_brings_back_no_topic_that_was_just_retired() {
         world.protocol = Protocol.CONSUMER;
         useStore();
         SimulatedConsumer old = start(CLICKS, ORDERS, MORE_ORDERS);
+        world.run(120);
+        world.restartProxy();
         world.run(120);
         old.stop();
         start(ORDERS, MORE_ORDERS);

@@ -142,6 +142,9 @@ final class SimulatedConsumer {
     @SuppressWarnings("NullAway.Init") // set by the first connection
     private MemberEvent.Origin origin;
 
+    /** Makes the member id differ after each {@link #rejoin}. */
+    private String idSuffix = "";
+
     SimulatedConsumer(Simulation world, String id, boolean isMember, List<TopicPartition> partitions) {
         this.world = world;
         this.group = partitions.isEmpty() ? Simulation.GROUP : world.groupOf(partitions.get(0));
@@ -191,7 +194,7 @@ final class SimulatedConsumer {
         RequestContext context =
                 new RequestContext("main", SecurityProtocol.PLAINTEXT, KafkaPrincipal.ANONYMOUS, address, 0, 0, id, 0);
         if (through == proxy) {
-            origin = new MemberEvent.Origin(group, id, world.protocol, connection.id(), connection.client());
+            origin = new MemberEvent.Origin(group, id + idSuffix, world.protocol, connection.id(), connection.client());
         }
         return new Observers(feature.observers(connection), HeapShare.unlimited(), header -> context);
     }
@@ -407,8 +410,8 @@ final class SimulatedConsumer {
     /** Joins under a new member id, as a classic consumer does after the coordinator has removed it. */
     void rejoin() {
         proxy.groups.record(new MemberEvent.Rejected(origin, Errors.UNKNOWN_MEMBER_ID));
-        origin = new MemberEvent.Origin(
-                group, origin.memberId() + "+", origin.protocol(), origin.connection(), origin.client());
+        idSuffix += "+";
+        origin = new MemberEvent.Origin(group, id + idSuffix, origin.protocol(), origin.connection(), origin.client());
         join(GroupKind.CONSUMER, RebalanceTrigger.RETURNED, Duration.ofSeconds(45));
     }
 
