@@ -20,9 +20,10 @@ export function segments(values, point) {
 /**
  * A small line of values without axes.
  *
+ * @param title says what a point stands for
  * @param atLeast smallest height of the scale, so that noise looks flat
  */
-export function Sparkline({values = [], width, height, tone = '', atLeast = 1}) {
+export function Sparkline({values = [], width, height, title, tone = '', atLeast = 1}) {
   const most = Math.max(atLeast, ...values.filter(value => value !== null));
   const step = width / Math.max(1, values.length - 1);
   const y = value => height - 1.5 - value / most * (height - 4);
@@ -31,6 +32,7 @@ export function Sparkline({values = [], width, height, tone = '', atLeast = 1}) 
   const known = lines.length === 0 ? width : lines[0][0][0];
   return html`
     <svg class="sparkline ${tone}" width=${width} height=${height} viewBox="0 0 ${width} ${height}" aria-hidden="true">
+      ${title && html`<title>${title}</title>`}
       ${known > 0 && html`<path class="line" d="M0 ${height - 1.5}H${known}" stroke-dasharray="1 5" />`}
       ${lines.map(line => html`
         <path class="area" d="${path(line)}V${height}H${line[0][0]}z" />

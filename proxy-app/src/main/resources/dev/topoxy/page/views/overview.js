@@ -65,9 +65,10 @@ function delays(applications) {
 }
 
 function Trend({app, width, height}) {
-  const endingNow = app.lagHistory && [...app.lagHistory.slice(0, -1), app.lag ?? null];
+  const endingNow = app.lagHistory && [...app.lagHistory, app.lag ?? null];
   // A lag below five seconds of input looks flat.
   return html`<${Sparkline} values=${endingNow} width=${width} height=${height}
+      title="The highest lag of each minute in the last hour, and then the current lag"
       atLeast=${Math.max(100, 5 * (app.recordsInPerSecond ?? 0))}
       tone=${isFallingBehind(app) ? app.status : ''} />`;
 }
@@ -197,7 +198,7 @@ function Row({cluster, app, cause, now}) {
             app.stopped && html`<small>stopped</small>`}<${Team} of=${app} /><${RiskCount} risks=${app.risks} /></a>
         ${isInDoubt(app) && html`<p class="reason excerpt"><${Sentence} text=${app.whyUnknown} /></p>`}
       </th>
-      <td class="trend" title="A sample every minute"><${Trend} app=${app} width=${112} height=${24} /></td>
+      <td class="trend"><${Trend} app=${app} width=${112} height=${24} /></td>
       <${Numbers} app=${app} cause=${cause} />
       <td class="number">${app.tasks ? html`<${Tasks} ...${app.tasks} />` : html`<${Missing}
           text=${app.kind === 'streams' && !app.stopped ? 'unknown' : 'none'} />`}</td>

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalDouble;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.DoubleStream;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -30,21 +31,19 @@ public final class TimeSeries {
         return Math.max(0, values.length - minutesAgo * perMinute);
     }
 
-    private double average(int minutesAgo) {
+    private DoubleStream known(int minutesAgo) {
         return IntStream.range(end(minutesAgo + 1), end(minutesAgo))
                 .mapToDouble(i -> values[i])
-                .filter(value -> !Double.isNaN(value))
-                .average()
-                .orElse(Double.NaN);
+                .filter(value -> !Double.isNaN(value));
     }
 
-    private @Nullable Long last(int minutesAgo) {
-        for (int i = end(minutesAgo) - 1; i >= end(minutesAgo + 1); i--) {
-            if (!Float.isNaN(values[i])) {
-                return Math.round((double) values[i]);
-            }
-        }
-        return null;
+    private double average(int minutesAgo) {
+        return known(minutesAgo).average().orElse(Double.NaN);
+    }
+
+    private @Nullable Long peak(int minutesAgo) {
+        OptionalDouble peak = known(minutesAgo).max();
+        return peak.isPresent() ? Math.round(peak.getAsDouble()) : null;
     }
 
     /** Returns the average change per minute during the last minutes, or empty if it is unknown. */
@@ -58,11 +57,11 @@ public final class TimeSeries {
         return OptionalDouble.empty();
     }
 
-    /** Returns the last value of each of the last 60 minutes, oldest first. Unknown values are null. */
+    /** Returns the highest value of each of the last 60 minutes, oldest first. Unknown values are null. */
     public List<@Nullable Long> lastHour() {
         List<@Nullable Long> minutes = new ArrayList<>();
         for (int ago = 59; ago >= 0; ago--) {
-            minutes.add(last(ago));
+            minutes.add(peak(ago));
         }
         return minutes;
     }
