@@ -9,6 +9,8 @@ import java.nio.file.Path;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -32,16 +34,25 @@ record ClusterDirectories(Path first, String bootstrapServers) {
         Path directory = find(clusterId);
         DocumentDirectory opened = DocumentDirectory.open(directory);
         try {
-            // After a rollback to 0.9.0, the servers keep the directory from being used for another cluster.
-            if (read(directory, SERVERS_FILE).isEmpty()) {
-                Files.writeString(directory.resolve(SERVERS_FILE), bootstrapServers + "\n");
-            }
+            addServers(directory);
             assign(directory, clusterId);
             warnIfInContainer(directory, fileSystemOf(directory));
             return opened;
         } catch (IOException e) {
             opened.close();
             throw e;
+        }
+    }
+
+    /** Records all servers that have led to the cluster, so that 0.9.0 finds the directory after a rollback. */
+    private void addServers(Path directory) throws IOException {
+        String recorded = read(directory, SERVERS_FILE);
+        String all = Stream.of((recorded + "," + bootstrapServers).split(",", -1))
+                .filter(server -> !server.isEmpty())
+                .distinct()
+                .collect(Collectors.joining(","));
+        if (!all.equals(recorded)) {
+            Files.writeString(directory.resolve(SERVERS_FILE), all + "\n");
         }
     }
 

@@ -114,6 +114,9 @@ class DefaultFileStoreTest {
 
         assertThat(data.resolve("main/.bootstrap-servers")).hasContent("a:9092,b:9092");
         assertThat(data.resolve("main@2/.bootstrap-servers")).hasContent("other:9092");
+
+        restart("c:9092", "A");
+        assertThat(data.resolve("main/.bootstrap-servers")).hasContent("a:9092,b:9092,c:9092");
     }
 
     @Test
