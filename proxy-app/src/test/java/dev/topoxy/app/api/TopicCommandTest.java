@@ -75,6 +75,10 @@ class TopicCommandTest extends AbstractApiTest {
 
         assertThat(report.uses()).containsOnlyKeys("mine");
         assertThat(report.gaps()).anyMatch(gap -> gap.contains("only covers the applications that you may view"));
+
+        TopicReport hidden = new TopicReport(model.applications().restrictedTo("mine"::equals), "out");
+        assertThat(hidden.uses()).isEmpty();
+        assertThat(hidden.gaps()).anyMatch(gap -> gap.contains("Others may use the topic too"));
     }
 
     @Test

@@ -227,6 +227,17 @@ class TopicUsersApiTest extends AbstractApiTest {
     }
 
     @Test
+    void fewer_partitions_are_refused_without_the_name_of_a_parameter() throws Exception {
+        brokers.partitions = 4;
+        brokers.configs.put("raw", Map.of());
+
+        var response = get(CLUSTER + "/topics/raw?ifPartitions=2");
+
+        assertThat(response.statusCode()).isEqualTo(400);
+        assertThat(response.body()).contains("2 partitions", "the 4").doesNotContain("ifPartitions");
+    }
+
+    @Test
     void a_deletion_only_breaks_a_stopped_application_for_certain_while_its_group_exists() throws Exception {
         brokers.ends.put(new TopicPartition("orders", 0), 7L);
         brokers.commits.put(new TopicPartition("other", 0), Optional.of(new OffsetAndMetadata(1)));
