@@ -281,7 +281,8 @@ public final class ApplicationSnapshots {
                 .siblingSeenAt(siblings.lastSeen(name))
                 .declaredLimits(from.declaredLimits().of(name));
         builder.reported(from.metrics().current(name, builder.build()::isStillValid));
-        builder.restores(RestoreAssessment.of(builder.build(), waits.readers(name), seen.merged()::partitions));
+        builder.restores(
+                RestoreAssessment.of(builder.build(), waits.readers(name), seen.merged()::partitions, startedAt));
         Application known = builder.build();
         Optional<ObservedOffsets> polled =
                 discovered.map(any -> from.discovered().offsets(name));

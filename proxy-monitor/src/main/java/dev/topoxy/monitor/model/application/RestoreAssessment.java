@@ -66,7 +66,11 @@ public final class RestoreAssessment {
      * @param known everything else that is known about the application, except for its offsets
      * @param partitions returns what the proxies have seen of the application's input partitions
      */
-    public static Restores of(Application known, GroupReaders facts, Supplier<List<ObservedPartition>> partitions) {
+    public static Restores of(
+            Application known,
+            GroupReaders facts,
+            Supplier<List<ObservedPartition>> partitions,
+            Instant proxyStartedAt) {
         List<ChangelogReader> readers = facts.readers().stream()
                 .filter(reader -> mayBelongTo(known, reader.owner()))
                 .toList();
@@ -86,7 +90,8 @@ public final class RestoreAssessment {
                         .thenComparing(Restore::instance)
                         .thenComparingInt(restore -> restore.thread().orElse(0)))
                 .toList();
-        return new Restores(restores, RestoreAttempts.of(known, inputs, readers), facts.caughtUpAt(), late);
+        return new Restores(
+                restores, RestoreAttempts.of(known, inputs, readers, proxyStartedAt), facts.caughtUpAt(), late);
     }
 
     /**

@@ -1,6 +1,7 @@
 package dev.topoxy.monitor.model.application;
 
 import dev.topoxy.filters.topology.InternalTopics;
+import dev.topoxy.monitor.model.expectation.DiagnosisTimeouts;
 import dev.topoxy.monitor.model.member.MemberHistory;
 import dev.topoxy.monitor.model.member.MemberHistory.Run;
 import dev.topoxy.monitor.model.restore.ChangelogReader;
@@ -28,7 +29,7 @@ import java.util.stream.Stream;
  * <p>The runs are derived from the connections of restore consumers and global consumers. The members of the group
  * would not show them all, because an instance only joins its group after it has loaded its global tables.
  */
-record RestoreAttempts(Application application, Map<Integer, List<ObservedPartition>> inputs) {
+record RestoreAttempts(Application application, Map<Integer, List<ObservedPartition>> inputs, Instant proxyStartedAt) {
 
     /**
      * Returns the attempts, oldest first.
@@ -36,8 +37,11 @@ record RestoreAttempts(Application application, Map<Integer, List<ObservedPartit
      * @param inputs the observed input partitions of the application, by partition number
      */
     static List<Attempt> of(
-            Application application, Map<Integer, List<ObservedPartition>> inputs, List<ChangelogReader> readers) {
-        RestoreAttempts attempts = new RestoreAttempts(application, inputs);
+            Application application,
+            Map<Integer, List<ObservedPartition>> inputs,
+            List<ChangelogReader> readers,
+            Instant proxyStartedAt) {
+        RestoreAttempts attempts = new RestoreAttempts(application, inputs, proxyStartedAt);
         var byReplica = readers.stream()
                 .filter(attempts::isStillAwaited)
                 .sorted(Comparator.comparing(RestoreAttempts::start))
@@ -77,6 +81,13 @@ record RestoreAttempts(Application application, Map<Integer, List<ObservedPartit
                                     && run.client()
                                             .address()
                                             .equals(reader.owner().address()));
+        }
+        // Only a fetch of the input shows that a restore has finished. A new proxy has missed the earlier fetches, and
+        // sees
+        // the next ones when the consumers have reconnected.
+        if (start.isBefore(proxyStartedAt)
+                && !DiagnosisTimeouts.RESTART.hasPassed(proxyStartedAt, application.time())) {
+            return false;
         }
         boolean mayFailAtRecord =
                 inputs.values().stream().flatMap(List::stream).anyMatch(input -> hasFetchedInVain(input, start));

@@ -19,6 +19,7 @@ import dev.topoxy.monitor.testkit.Clocks;
 import dev.topoxy.monitor.testkit.TrafficScene;
 import dev.topoxy.monitor.testkit.TrafficScene.Instance;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.LongSupplier;
@@ -105,7 +106,7 @@ class GlobalTablesTest {
                 .membership(TrafficScene.membership(errors))
                 .topicUse(TopicUse.of(List.of(scene.topicUse("shop"), elsewhere)))
                 .errors(errors);
-        return builder.restores(RestoreAssessment.of(builder.build(), readers.of("shop"), List::of))
+        return builder.restores(RestoreAssessment.of(builder.build(), readers.of("shop"), List::of, Instant.EPOCH))
                 .build();
     }
 
