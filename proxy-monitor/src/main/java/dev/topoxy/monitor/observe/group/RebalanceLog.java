@@ -94,6 +94,9 @@ final class RebalanceLog {
         private final MeasuredMap<String, Stop> stops = new MeasuredMap<>();
         private Instant changed;
 
+        /** When a member was last added. Unlike {@link #changed}, it stays when tasks move. */
+        private Instant memberAddedAt;
+
         /**
          * The number of join rounds (generations) of the classic protocol since a member was last added to this entry.
          */
@@ -105,13 +108,16 @@ final class RebalanceLog {
             this.time = time;
             this.cause = cause;
             this.changed = time;
+            this.memberAddedAt = time;
         }
 
         private boolean continuesWith(Cause next, RebalanceTrigger reason, Instant now) {
             // A member asks for a rebalance when it sends its join. The others may take minutes to send theirs.
             return cause == next
                     && trigger == reason
-                    && (cause == Cause.ASSIGNMENT ? rounds == 0 : !isOver(this, SAME_CAUSE, now));
+                    && (cause == Cause.ASSIGNMENT
+                            ? rounds == 0
+                            : !memberAddedAt.plus(SAME_CAUSE).isBefore(now));
         }
 
         private void forgetWaiting(Predicate<String> isForgotten) {
@@ -156,6 +162,7 @@ final class RebalanceLog {
         }
         newest.rounds = 0;
         newest.changed = now;
+        newest.memberAddedAt = now;
         if (newest.instanceByMember.size() < MAX_MEMBERS) {
             newest.instanceByMember.replace(memberId, instance);
         }
