@@ -14,6 +14,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.BinaryOperator;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -64,9 +65,8 @@ record TopicCompanions(
             }
         } else if (!ids(member -> application.stateOf(member) == MemberState.RUNNING)
                 .isEmpty()) {
-            byTopic.computeIfAbsent(
-                    topic,
-                    unseen -> ids(member -> beforeStart.guessCompanions(topic).contains(member.id())));
+            Set<String> guessed = beforeStart.guessCompanions(topic, partitions);
+            byTopic.computeIfAbsent(topic, unseen -> ids(member -> guessed.contains(member.id())));
             byTopic.computeIfPresent(topic, (same, known) -> {
                 List<String> left = ids(member ->
                         mayMissTopics(member) && (known.contains(member.id()) || hasRejoined(member, readAt)));

@@ -6,6 +6,7 @@ import dev.topoxy.monitor.model.member.MemberState;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.IntStream;
@@ -85,8 +86,10 @@ final class TopicsBeforeStart {
     }
 
     /** Returns the members that may have run beside the consumer of a topic that this proxy has never seen read. */
-    Set<String> guessCompanions(String topic) {
-        return isGuessed(topic) && (!hasCheckpoint || saved.containsKey(topic)) ? olderMembers : Set.of();
+    Set<String> guessCompanions(String topic, List<ReadPartition> partitions) {
+        boolean mayHaveBeenRead =
+                hasCheckpoint ? saved.containsKey(topic) : partitions.stream().allMatch(ReadPartition::isOnlyListed);
+        return mayHaveBeenRead && isGuessed(topic) ? olderMembers : Set.of();
     }
 
     /** Returns whether the companions of a topic that this proxy has never seen read are only a guess. */
