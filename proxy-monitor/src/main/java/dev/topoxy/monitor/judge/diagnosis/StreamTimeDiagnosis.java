@@ -21,7 +21,7 @@ final class StreamTimeDiagnosis {
         // Prefer input topics. The record also passes through repartition topics, but only the input topic leads to the
         // faulty producer.
         List<PartitionPosition> ahead = application.positionHistory().bookmarks().stream()
-                .filter(each -> each.time().jumpAhead(now).isPresent())
+                .filter(each -> each.jumpAhead(now).isPresent())
                 .sorted(Comparator.comparing(each -> application.isInternal(each.topic())))
                 .toList();
         List<TaskTime> tasks = ahead.isEmpty() || isStateless(application) ? List.of() : TaskTime.all(application);

@@ -93,14 +93,14 @@ public record TaskTime(String task, List<TopicPartition> partitions, Instant tim
     }
 
     private static TaskTime of(Application application, String task, List<PartitionPosition> partitions) {
-        PartitionTime latest = Collections.max(
-                        partitions, Comparator.comparingLong(each -> each.time().millis()))
-                .time();
+        PartitionPosition leading = Collections.max(
+                partitions, Comparator.comparingLong(each -> each.time().millis()));
+        PartitionTime latest = leading.time();
         Instant time = Instant.ofEpochMilli(Math.min(latest.millis(), MAX_MILLIS));
         Instant now = application.time();
         Duration tolerance = tolerance(application);
         State state;
-        if (latest.jumpAhead(now).isPresent()) {
+        if (leading.jumpAhead(now).isPresent()) {
             state = State.AHEAD;
         } else if (latest.since().plus(tolerance).isBefore(now)) {
             state = State.STANDING;

@@ -3,6 +3,7 @@ package dev.topoxy.monitor.model.offset;
 import dev.topoxy.monitor.observe.offset.PartitionScoped;
 import dev.topoxy.monitor.observe.offset.RecentReads.Point;
 import java.time.Instant;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import org.apache.kafka.common.TopicPartition;
@@ -68,5 +69,10 @@ public record PartitionPosition(
                 Set.of(),
                 PartitionTime.UNKNOWN,
                 OptionalLong.empty());
+    }
+
+    /** Returns the record that has moved the partition's time into the future, while that time is still ahead. */
+    public Optional<PartitionTime.Jump> jumpAhead(Instant now) {
+        return time.jumpAhead(now, reached.offset());
     }
 }

@@ -56,12 +56,14 @@ public record PartitionTime(long millis, Instant since, Optional<Jump> jump) {
         long usualLead = advances ? Math.max(0, millis - Math.min(since.toEpochMilli(), now)) : 0;
         boolean jumps =
                 DiagnosisTimeouts.STREAM_TIME.isOverAfter(Duration.ofMillis(commit.streamTime() - now - usualLead));
+        // The usual lead is unknown after the first known commit, which may have been made long before it was seen.
+        boolean isSeen = advances && jump.map(Jump::wasSeen).orElse(true);
         Jump next = new Jump(
                 advances ? previous : Math.min(start, commit.offset()),
                 commit.offset(),
                 commit.streamTime(),
                 commit.since(),
-                advances);
+                isSeen);
         return new PartitionTime(
                 commit.streamTime(),
                 commit.since(),
@@ -70,10 +72,12 @@ public record PartitionTime(long millis, Instant since, Optional<Jump> jump) {
 
     /**
      * Returns the last jump if its timestamp is still in the future. A jump that no proxy saw happen only counts once
-     * the timestamp has stood still for a while. With a mere clock skew, the timestamp would keep advancing.
+     * the timestamp has stood still for a while, although later records were processed. With a mere clock skew, these
+     * records would have advanced it.
      */
-    public Optional<Jump> jumpAhead(Instant now) {
+    Optional<Jump> jumpAhead(Instant now, long committed) {
         return jump.filter(last -> last.millis > now.toEpochMilli())
-                .filter(last -> last.wasSeen || DiagnosisTimeouts.STREAM_TIME.hasPassed(since, now));
+                .filter(last ->
+                        last.wasSeen || (committed > last.to && DiagnosisTimeouts.STREAM_TIME.hasPassed(since, now)));
     }
 }

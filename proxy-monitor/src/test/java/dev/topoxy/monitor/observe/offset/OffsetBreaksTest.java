@@ -258,6 +258,37 @@ class OffsetBreaksTest {
         runQuietly(300);
     }
 
+    /** Returns an idle consumer whose only commit is an hour ahead, as it is for a proxy whose clock is behind. */
+    private SimulatedConsumer idleAndAhead() {
+        world.input(5);
+        world.run(5);
+        world.input(0);
+        SimulatedConsumer consumer = world.start(0, 1);
+        consumer.commitInterval = 10;
+        consumer.lead = Duration.ofHours(1);
+        return consumer;
+    }
+
+    @Test
+    void timestamps_that_are_always_ahead_are_no_jump_before_or_after_a_break_in_the_input() {
+        idleAndAhead();
+        runQuietly(600);
+
+        world.input(5);
+        runQuietly(120);
+    }
+
+    @Test
+    void a_time_that_was_ahead_from_the_start_is_a_problem_once_new_records_do_not_advance_it() {
+        SimulatedConsumer consumer = idleAndAhead();
+        world.run(120);
+
+        consumer.lead = Duration.ZERO;
+        world.input(5);
+
+        assertThat(await(Kind.STREAM_TIME_AHEAD).text()).contains("offsets 0 to 24 in partition 0 of payments");
+    }
+
     @Test
     void a_time_that_trails_or_stands_is_no_problem() {
         running();
