@@ -49,8 +49,8 @@ final class BrokerAnswerCache<V> {
      */
     private static final Duration EXPIRY = Duration.ofHours(1);
 
-    /** The last change of an answer: what it was before, and when the change was noticed. */
-    private record Change<V>(V before, Instant noticedAt) {}
+    /** The last change of an answer: what it was before, and when it was last known to be that. */
+    private record Change<V>(V before, Instant lastSeen) {}
 
     private record Entry<V>(BrokerAnswer<V> fact, long askedAt, Optional<Change<V>> change) {}
 
@@ -84,11 +84,11 @@ final class BrokerAnswerCache<V> {
         keepsChanges = true;
     }
 
-    /** Returns the previous answer for a key, if a change was noticed after the given time. */
+    /** Returns the previous answer for a key, if it still held after the given time. */
     Optional<V> replacedAfter(String key, Instant time) {
         return Optional.ofNullable(entries.get(key))
                 .flatMap(Entry::change)
-                .filter(change -> change.noticedAt.isAfter(time))
+                .filter(change -> change.lastSeen.isAfter(time))
                 .map(Change::before);
     }
 
@@ -106,10 +106,12 @@ final class BrokerAnswerCache<V> {
     /** Returns the answer for a key, unless it was asked for before the given time. */
     Optional<V> askedSince(String key, Instant since) {
         return Optional.ofNullable(entries.get(key))
-                .filter(entry -> !clock.instant()
-                        .minusNanos(clock.nanoTime() - entry.askedAt)
-                        .isBefore(since))
+                .filter(entry -> !timeOf(entry).isBefore(since))
                 .flatMap(entry -> entry.fact.value());
+    }
+
+    private Instant timeOf(Entry<V> entry) {
+        return clock.instant().minusNanos(clock.nanoTime() - entry.askedAt);
     }
 
     /**
@@ -165,8 +167,7 @@ final class BrokerAnswerCache<V> {
     private void put(String key, BrokerAnswer<V> fact, long askedAt) {
         Optional<Entry<V>> last = Optional.ofNullable(entries.get(key));
         Optional<Change<V>> change = last.filter(entry -> keepsChanges && !entry.fact.equals(fact))
-                .flatMap(entry -> entry.fact.value())
-                .map(before -> new Change<>(before, clock.instant()))
+                .flatMap(entry -> entry.fact.value().map(before -> new Change<>(before, timeOf(entry))))
                 .or(() -> last.flatMap(Entry::change));
         entries.tryPut(key, new Entry<>(fact, askedAt, change));
     }

@@ -42,13 +42,17 @@ abstract class RiskFixture {
 
     final StubbedTopics brokers = new StubbedTopics();
     final ManualClock time = new ManualClock();
-    final ModelClock clock = Clocks.of(() -> TimeUnit.MILLISECONDS.toNanos(time.getAsLong()), () -> NOW);
+    final ModelClock clock = Clocks.of(() -> TimeUnit.MILLISECONDS.toNanos(time.getAsLong()), this::wallTime);
     ClientSettings clients = ClientSettings.NONE;
     RiskChecks checks = checks(Mode.GATEWAY, HeapShare.unlimited());
 
     final RiskChecks checks(Mode mode, HeapShare share) {
         Fleet alone = Fleets.of(new GroupRegistry(share, clock::nanoTime, clock));
         return new RiskChecks("main", mode, alone, brokers, any -> clients, share, Clocks.inline(clock));
+    }
+
+    Instant wallTime() {
+        return NOW;
     }
 
     static Membership members(Protocol protocol, List<String> standbys) {

@@ -19,6 +19,13 @@ import org.junit.jupiter.api.Test;
 
 class SizeLimitsTest extends RiskFixture {
 
+    private final long startMillis = time.getAsLong();
+
+    @Override
+    Instant wallTime() {
+        return NOW.plusMillis(time.getAsLong() - startMillis);
+    }
+
     private Problem tooLarge() {
         return tooLarge(NOW);
     }
@@ -64,9 +71,21 @@ class SizeLimitsTest extends RiskFixture {
         assertThat(problem.text()).contains("Start the application").doesNotContain("Raise");
         assertThat(problem.command()).isEmpty();
 
-        assertThat(tooLarge(NOW.plusSeconds(1)).nextStep())
-                .as("after another error")
-                .contains("Raise");
+        assertThat(tooLarge(wallTime()).nextStep()).as("after another error").contains("Raise");
+    }
+
+    @Test
+    void a_raised_limit_may_have_failed_before_topoxy_has_noticed_it() {
+        brokers.configs.put("invoices", config("max.message.bytes=32768"));
+        tooLarge();
+        brokers.configs.put("invoices", config("max.message.bytes=65536"));
+        Instant nextError = wallTime();
+        time.advance(Duration.ofMinutes(1).toMillis());
+
+        Problem problem = tooLarge(nextError);
+
+        assertThat(problem.evidence()).contains("is now 65,536 bytes");
+        assertThat(problem.command().orElseThrow()).endsWith("max.message.bytes=1048588");
     }
 
     @Test
