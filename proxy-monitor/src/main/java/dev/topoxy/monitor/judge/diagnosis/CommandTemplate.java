@@ -73,10 +73,13 @@ public record CommandTemplate(List<String> template) {
             }
             Object value = remaining.next();
             Collection<?> all = repeats(word) && value instanceof Collection<?> several ? several : List.of(value);
-            if (word.equals("{principal}") && value.equals(ShellCommand.PRINCIPAL)) {
+            String option = words.get(words.size() - 1);
+            // Without an option before it, a value that starts with a dash would be read as an option itself.
+            if (!option.startsWith("-") && value.toString().startsWith("-")) {
+                return Optional.empty();
+            } else if (word.equals("{principal}") && value.equals(ShellCommand.PRINCIPAL)) {
                 words.add(ShellCommand.PRINCIPAL);
             } else if (!all.isEmpty() && all.stream().allMatch(accepted)) {
-                String option = words.get(words.size() - 1);
                 words.add(all.stream()
                         .map(each -> quote(each.toString()))
                         .collect(Collectors.joining(" " + option + " ")));

@@ -180,6 +180,7 @@ final class InputGrowth {
         Map<String, Integer> together = new HashMap<>(afterwards);
         smaller.forEach(topic -> together.put(topic, target));
         boolean helps = reader.stores().isEmpty()
+                && !smaller.contains(TopicFlow.PATTERN)
                 && smaller.stream().noneMatch(topology.repartitionTopics()::contains)
                 && !(forecast(topology, true) instanceof Forecast.Runs)
                 && forecast(topology, true, together) instanceof Forecast.Runs;

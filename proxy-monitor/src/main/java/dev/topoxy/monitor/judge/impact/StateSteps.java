@@ -210,9 +210,7 @@ final class StateSteps {
                             Kind.ALLOW_DEPLOYMENT,
                             Status.NOT_VISIBLE,
                             "Allow the next deployment, in the cluster's settings of each proxy. " + review)
-                    .withCode(List.of(
-                            "topology.changes.groups:",
-                            "  \"" + user.name().replaceAll("[^\\w.-]", "*") + "\": allow")));
+                    .withCode(StepCommands.allowDeployments(user.name())));
         }
         steps.add(change.and(howToDeploy() + (storesBehindTopics.isEmpty() ? "" : parallelism())));
     }

@@ -31,6 +31,12 @@ final class StepCommands {
         return ADD_PARTITIONS.with(List.of(topic.replace(".", "\\."), partitions));
     }
 
+    /** Returns the lines of the configuration. In that setting, a {@code *} in a name would match other applications. */
+    static List<String> allowDeployments(String application) {
+        String key = application.matches("[\\p{L}\\p{N}_. -]+") ? '"' + application + '"' : "APPLICATION_ID";
+        return List.of("topology.changes.groups:", "  " + key + ": allow");
+    }
+
     static Optional<String> publish(String application) {
         return PUBLISH.with(List.of(application));
     }

@@ -143,6 +143,23 @@ class GrowthPlanTest extends AbstractGrowthTest {
     }
 
     @Test
+    void an_input_that_is_merged_with_a_pattern_keeps_the_size_of_its_subtopology() {
+        matched.put("other-1", 4);
+        Consumer<StreamsBuilder> merging = builder ->
+                in(builder).merge(builder.stream(Pattern.compile("other-.*"))).to("out");
+
+        assertThat(kinds(merging)).containsSubsequence(DEPLOY, ADD_PARTITIONS).containsOnlyOnce(ADD_PARTITIONS);
+        assertThat(step(merging, DEPLOY).code()).last().asString().contains(".to(\"shop-in-by-key\"");
+    }
+
+    @Test
+    void no_step_takes_the_name_of_an_application_for_an_option_or_a_wildcard() {
+        assertThat(StepCommands.publish("--group=payments")).isEmpty();
+        assertThat(StepCommands.allowDeployments("订单 v2")).last().isEqualTo("  \"订单 v2\": allow");
+        assertThat(StepCommands.allowDeployments("shop*")).last().isEqualTo("  APPLICATION_ID: allow");
+    }
+
+    @Test
     void without_a_description_the_only_step_is_to_publish_one() {
         isDescribed = false;
 
