@@ -68,10 +68,7 @@ record DiffApi(ClusterLookup clusters, Drawings drawings) {
         }
 
         private StoresAndInputs storesAndInputs(DescriptionVersion version) {
-            return version.partialTopology()
-                    .filter(any -> version.origin() == Origin.OBSERVED)
-                    .map(topics -> StoresAndInputs.of(applicationId, topics))
-                    .orElseGet(() -> StoresAndInputs.of(description(version)));
+            return StoresAndInputs.of(applicationId, cluster.reader().ifReadable(version), version.partialTopology());
         }
 
         private StreamsGroupTopologyDescription description(DescriptionVersion version) {
@@ -116,7 +113,9 @@ record DiffApi(ClusterLookup clusters, Drawings drawings) {
         }
 
         private AdminResponse tagged(AdminResponse response) {
-            return response.version(ClusterLookup.tag(from) + "-" + ClusterLookup.tag(to));
+            int history = earlier.stream().map(ClusterLookup::tag).toList().hashCode();
+            return response.version(
+                    ClusterLookup.tag(from) + "-" + ClusterLookup.tag(to) + "-" + Integer.toHexString(history));
         }
     }
 
@@ -169,13 +168,11 @@ record DiffApi(ClusterLookup clusters, Drawings drawings) {
         GroupCatalog cluster = clusters.groups(request);
         String fromGroup = required(request, "fromGroup");
         String toGroup = required(request, "toGroup");
-        return new Pair(
-                cluster,
-                toGroup,
-                fromGroup.equals(toGroup),
-                List.of(),
-                version(request, fromGroup, "from"),
-                version(request, toGroup, "to"));
+        boolean sameGroup = fromGroup.equals(toGroup);
+        DescriptionVersion from = version(request, fromGroup, "from");
+        List<DescriptionVersion> earlier =
+                sameGroup ? clusters.document(request, fromGroup).runBefore(from) : List.of();
+        return new Pair(cluster, toGroup, sameGroup, earlier, from, version(request, toGroup, "to"));
     }
 
     private DescriptionVersion version(AdminRequest request, String group, String parameter) {

@@ -90,6 +90,37 @@ class DiffApiTest extends AbstractApiTest {
     }
 
     @Test
+    void a_damaged_earlier_version_does_not_keep_two_others_from_being_compared() throws Exception {
+        var first = DescriptionVersion.published(Described.small("in", "p", "first", "out"), "ci", "", Instant.EPOCH);
+        var topics = new PartialTopology(List.of(), List.of(), false, List.of(), List.of(), true);
+        var altered = new DescriptionVersion(
+                Uuid.ONE_UUID, Uuid.ONE_UUID, 0, Instant.EPOCH, "", "", "", "another digest", first.packed());
+        var ran = DescriptionVersion.observed(
+                topics, Optional.of(altered), "", Instant.now().minusSeconds(60));
+        store.replaceObserved("g", ObservedHistory.NONE, ObservedHistory.NONE.withNext(ran));
+        push("g", new Uuid(1, 2), Described.small("in", "p", "second", "out"));
+        push("g", new Uuid(1, 3), Described.small("in", "p", "third", "out"));
+
+        assertThat(get(groupPath("g") + "/diff.txt").body()).contains("third will start empty");
+    }
+
+    @Test
+    void the_tag_of_a_comparison_changes_with_the_history_that_it_depends_on() throws Exception {
+        push("g", new Uuid(1, 2), Described.small("in", "p", "second", "out"));
+        push("g", new Uuid(1, 3), Described.small("in", "p", "first", "out"));
+        Optional<String> before = get(groupPath("g") + "/diff").headers().firstValue("ETag");
+        var topics = new PartialTopology(List.of(), List.of("g-first-changelog"), true, List.of(), List.of(), true);
+        var ran = DescriptionVersion.observed(
+                topics, Optional.empty(), "", Instant.now().minusSeconds(60));
+
+        store.replaceObserved("g", ObservedHistory.NONE, ObservedHistory.NONE.withNext(ran));
+
+        assertThat(get(groupPath("g") + "/diff").headers().firstValue("ETag"))
+                .isPresent()
+                .isNotEqualTo(before);
+    }
+
+    @Test
     void a_version_that_waits_to_be_deployed_is_compared_by_its_number() throws Exception {
         push("g", new Uuid(1, 1), Described.small("in", "p", "kept", "out"));
         assertThat(get(groupPath("g") + "/drawing/diff?to=2").statusCode()).isEqualTo(404);

@@ -222,10 +222,20 @@ final class PreviousDescriptions {
         return EarlierRuns.of(
                 pushed(document).stream().map(DescriptionVersion::digest).anyMatch(digest::equals),
                 document.map(GroupDocument::allVersions).orElse(List.of()),
-                version -> version.partialTopology()
-                        .filter(any -> version.origin() == Origin.OBSERVED)
-                        .map(topics -> StoresAndInputs.of(groupId, topics))
-                        .orElseGet(() -> StoresAndInputs.of(version.description())));
+                version -> StoresAndInputs.of(
+                        groupId,
+                        version.digest().equals(digest) ? Optional.of(next) : ifReadable(groupId, version),
+                        version.partialTopology()));
+    }
+
+    /** An earlier description that is damaged, or too large for this proxy, must not hold up all later versions. */
+    private static Optional<StreamsGroupTopologyDescription> ifReadable(String groupId, DescriptionVersion version) {
+        try {
+            return version.origin() == Origin.OBSERVED ? Optional.empty() : Optional.of(version.description());
+        } catch (IllegalStateException | TopologyDescriptionTooLargeException e) {
+            log.warn(groupId, "Cannot read an earlier topology of group {}", LogText.quoted(groupId), e);
+            return Optional.empty();
+        }
     }
 
     private static List<DescriptionVersion> pushed(Optional<GroupDocument> document) {

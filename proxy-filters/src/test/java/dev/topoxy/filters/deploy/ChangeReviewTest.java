@@ -3,8 +3,15 @@ package dev.topoxy.filters.deploy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.topoxy.filters.deploy.Deployment.State;
+import dev.topoxy.filters.description.store.DescriptionVersion;
+import dev.topoxy.filters.description.store.ObservedHistory;
+import dev.topoxy.filters.description.store.TopologyHistory;
 import dev.topoxy.filters.testkit.LogLines;
+import dev.topoxy.filters.topology.PartialTopology;
+import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatResponseData;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.Test;
@@ -161,6 +168,28 @@ class ChangeReviewTest extends DeploymentFixture {
         coordinator.topics.remove(RETURNS_CHANGELOG);
         join(WITH_REFUNDS, "other");
         assertThat(beat("other").errorMessage()).isNull();
+    }
+
+    @Test
+    void a_damaged_earlier_version_does_not_hold_up_a_review() {
+        start(OLD, "old");
+        TopologyHistory history = plugin.history().orElseThrow();
+        DescriptionVersion running =
+                history.document(AppVersion.APPLICATION).orElseThrow().current();
+        var topics = new PartialTopology(List.of(), List.of(), false, List.of(), List.of(), true);
+        var altered = new DescriptionVersion(
+                Uuid.ONE_UUID, Uuid.ONE_UUID, 0, Instant.EPOCH, "", "", "", "another digest", running.packed());
+        var ran = DescriptionVersion.observed(
+                topics, Optional.of(altered), "", Instant.now().minusSeconds(60));
+        assertThat(history.replaceObserved(
+                        AppVersion.APPLICATION, ObservedHistory.NONE, ObservedHistory.NONE.withNext(ran)))
+                .isTrue();
+        coordinator.topics.put(RETURNS_CHANGELOG, 4);
+        coordinator.lastOffsets.put(RETURNS_CHANGELOG, 5L);
+
+        join(WITH_RETURNS, "new");
+
+        assertThat(beat("new").errorMessage()).contains("they are not empty: shop-returns-changelog.");
     }
 
     @Test

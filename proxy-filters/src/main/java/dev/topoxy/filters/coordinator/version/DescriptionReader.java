@@ -77,17 +77,26 @@ public final class DescriptionReader {
 
     private void add(DescriptionVersion version, EarlierTopics.Builder builder) {
         version.partialTopology().ifPresent(builder::add);
-        if (version.origin() == DescriptionVersion.Origin.OBSERVED) {
-            return;
-        }
         synchronized (READING) {
-            try {
-                builder.add(description(version, 1));
-            } catch (DescriptionUnavailableException e) {
-                if (e.isTemporary()) {
-                    throw e;
-                }
+            ifReadable(version).ifPresent(builder::add);
+        }
+    }
+
+    /**
+     * Returns the description of an earlier version. Empty if the version has none, or if it can never be read.
+     *
+     * @throws DescriptionUnavailableException if it cannot be read now
+     */
+    public Optional<StreamsGroupTopologyDescription> ifReadable(DescriptionVersion version) {
+        try {
+            return version.origin() == DescriptionVersion.Origin.OBSERVED
+                    ? Optional.empty()
+                    : Optional.of(description(version, 1));
+        } catch (DescriptionUnavailableException e) {
+            if (e.isTemporary()) {
+                throw e;
             }
+            return Optional.empty();
         }
     }
 

@@ -4,6 +4,7 @@ import dev.topoxy.filters.topology.PartialTopology;
 import dev.topoxy.filters.topology.TopologyNames;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription;
 import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription.GlobalStore;
@@ -29,6 +30,17 @@ public record StoresAndInputs(Set<String> stores, Set<String> inputs, Map<String
                 TopologyNames.stores(description.subtopologies()),
                 TopologyNames.sourceTopics(description.subtopologies()),
                 globalStores);
+    }
+
+    /** Returns what is known of an earlier version: from its description, or else from its observed topics. */
+    public static StoresAndInputs of(
+            String applicationId,
+            Optional<StreamsGroupTopologyDescription> description,
+            Optional<PartialTopology> topics) {
+        return description
+                .map(StoresAndInputs::of)
+                .or(() -> topics.map(observed -> of(applicationId, observed)))
+                .orElseGet(() -> new StoresAndInputs(Set.of(), Set.of(), Map.of()));
     }
 
     /** Returns what is known of a version without a description. */
