@@ -4,6 +4,7 @@ import dev.topoxy.core.log.LogText;
 import dev.topoxy.core.log.RateLimitedLog;
 import java.net.InetAddress;
 import java.time.Duration;
+import java.util.StringJoiner;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -36,7 +37,7 @@ public final class AuditLog {
     /** Logs a request that changes something, if it has succeeded or was rejected with status 403. */
     static void add(AdminRequest request, InetAddress address, int status) {
         String who = request.caller() + " from " + address.getHostAddress();
-        String what = LogText.quoted(request.method() + " /" + String.join("/", request.path()));
+        String what = LogText.quoted(request.method() + " /" + String.join("/", request.path()) + query(request));
         String body = request.body();
         if (status < 400) {
             log.info(
@@ -47,5 +48,11 @@ public final class AuditLog {
         } else if (status == 403) {
             refusals.warn(who, "Refused a change by {}: {}", who, what);
         }
+    }
+
+    private static String query(AdminRequest request) {
+        StringJoiner query = new StringJoiner("&", "?", "").setEmptyValue("");
+        request.query().forEach((name, values) -> values.forEach(value -> query.add(name + "=" + value)));
+        return query.toString();
     }
 }

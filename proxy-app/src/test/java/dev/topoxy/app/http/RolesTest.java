@@ -341,13 +341,14 @@ class RolesTest extends AbstractAdminServerTest {
         start(AdminAccess.of(auditor));
         List<String> log = auditLog(() -> {
             request("GET /echo/x", bearer(auditor));
-            raw(head("POST /upload/orders-%0A", bearer(auditor), "Content-Length: 2", "Connection: close") + "{}");
+            raw(head("POST /upload/orders-%0A?digest=ab", bearer(auditor), "Content-Length: 2", "Connection: close")
+                    + "{}");
             request("PUT /level", bearer(auditor));
         });
 
         assertThat(log)
                 .containsExactly(
-                        "Change by token 'auditor' from 127.0.0.1: 'POST /upload/orders-\\n' with '{}'",
+                        "Change by token 'auditor' from 127.0.0.1: 'POST /upload/orders-\\n?digest=ab' with '{}'",
                         "Refused a change by token 'auditor' from 127.0.0.1: 'PUT /level'");
     }
 
