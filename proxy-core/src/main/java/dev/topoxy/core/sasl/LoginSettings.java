@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.apache.kafka.common.config.SaslConfigs;
+import org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginModule;
 
 /** Settings for the proxy's login to the brokers. */
 public sealed interface LoginSettings {
@@ -130,7 +131,9 @@ public sealed interface LoginSettings {
     default boolean hasPlaintextTokenEndpoint() {
         if (atStart() instanceof Written written) {
             Secret url = written.settings().get(SaslConfigs.SASL_OAUTHBEARER_TOKEN_ENDPOINT_URL);
-            return url != null && url.matches(PlainHttp::leavesMachine);
+            return mechanism().equals(OAuthBearerLoginModule.OAUTHBEARER_MECHANISM)
+                    && url != null
+                    && url.matches(PlainHttp::leavesMachine);
         }
         return atStart() instanceof ClientCredentials client
                 && PlainHttp.leavesMachine(client.tokenEndpoint().toString());

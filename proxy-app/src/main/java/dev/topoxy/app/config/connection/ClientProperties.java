@@ -233,10 +233,22 @@ final class ClientProperties {
                 PropertyName.securitySettingFor(key, value.text())
                         .filter(isRelevant)
                         .ifPresent(read -> reportUnread(key, value, read));
-            } else if (isSecuritySetting(key) && isRelevant.test(key)) {
+            } else if (isSecuritySetting(key) && isRelevant.test(key) && !isIgnoredByClients(key)) {
                 refusePlaceholder(key);
             }
         });
+    }
+
+    /** Returns whether the protocol or the SASL mechanism that is set has no use for a setting. */
+    private boolean isIgnoredByClients(String key) {
+        return (key.startsWith("ssl.") && isSetWithout(PROTOCOL, "SSL"))
+                || (key.startsWith("sasl.") && isSetWithout(PROTOCOL, "SASL"))
+                || (key.startsWith("sasl.oauthbearer.") && isSetWithout(SaslConfigs.SASL_MECHANISM, "OAUTHBEARER"));
+    }
+
+    private boolean isSetWithout(String key, String part) {
+        return any(key).filter(value -> !value.toUpperCase(Locale.ROOT).contains(part))
+                .isPresent();
     }
 
     private void refusePlaceholder(String key) {

@@ -594,6 +594,18 @@ class ClientPropertiesTest {
                 .hasMessageContaining("bootstrap.servers: has a placeholder");
     }
 
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "security.protocol=PLAINTEXT\nssl.truststore.password=${TRUST}",
+                "security.protocol=SSL\nsasl.jaas.config=${LOGIN}",
+                "sasl.oauthbearer.client.credentials.client.secret=${SECRET}",
+                "sasl.oauthbearer.token.endpoint.url=http://idp.invalid/token"
+            })
+    void a_setting_that_the_protocol_or_mechanism_ignores_is_not_refused(String lines) {
+        assertThatCode(() -> load(CONFLUENT + lines, "own")).doesNotThrowAnyException();
+    }
+
     @Test
     void a_provider_must_know_its_variable_and_may_return_any_password() throws Exception {
         Path secrets = Files.writeString(directory.resolve("secrets.properties"), "known=${s3cret}");
