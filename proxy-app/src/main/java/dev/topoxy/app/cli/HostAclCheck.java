@@ -12,6 +12,7 @@ import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclBindingFilter;
 import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.errors.SecurityDisabledException;
+import org.apache.kafka.common.errors.UnsupportedVersionException;
 
 /**
  * Looks for ACLs that name a host, for {@code topoxy doctor}. Brokers compare such an ACL with Topoxy's address, so it
@@ -34,7 +35,8 @@ record HostAclCheck(boolean isExposed) {
         try {
             return finding(admin.describeAcls(AclBindingFilter.ANY).values().get());
         } catch (ExecutionException e) {
-            if (e.getCause() instanceof SecurityDisabledException) {
+            if (e.getCause() instanceof SecurityDisabledException
+                    || e.getCause() instanceof UnsupportedVersionException) {
                 return DoctorFinding.yes(SUBJECT, "the brokers use no ACLs");
             }
             return cannotCheck(
