@@ -128,7 +128,8 @@ final class AdminClient {
             return JsonRecords.read(response.isObject() ? response : JsonNodeFactory.instance.objectNode(), type);
         } catch (IOException e) {
             throw CommandException.failure(
-                    server + " returned a response that is not from Topoxy's API: check --admin");
+                    server + " returned a response that is not from Topoxy's API, or from a newer release: check"
+                            + " --admin, and use the command of the proxy's release");
         }
     }
 

@@ -97,7 +97,8 @@ public final class ExposedListenerCheck {
             reject(
                     "it has no TLS although the brokers do, so passwords and records would cross the network unencrypted:"
                             + " add the section tls, or listen on 127.0.0.1. If something else protects this traffic, such as a"
-                            + " service mesh, set 'allow.plaintext: true' in this cluster, or pass --allow-plaintext");
+                            + " service mesh, set 'allow.plaintext: true' in this cluster, or without --config pass"
+                            + " --allow-plaintext");
         }
     }
 
@@ -115,7 +116,8 @@ public final class ExposedListenerCheck {
         if (!reader.getOrDefault(ClusterSection.ALLOW_HIDDEN_ADDRESSES)) {
             reject("the brokers would see Topoxy's IP address instead of each client's. An ACL that names a host would"
                     + " then apply to all of these clients or to none: if you have no such ACL, set"
-                    + " 'allow.hidden.addresses: true' in this cluster, or pass --allow-hidden-addresses");
+                    + " 'allow.hidden.addresses: true' in this cluster, or without --config pass"
+                    + " --allow-hidden-addresses");
         }
     }
 

@@ -271,7 +271,7 @@ public final class ClusterSection {
             cluster.error(
                     "sasl.oauthbearer.token.endpoint.url would get the OAuth credentials unencrypted: use an https"
                             + " URL. If something else protects this traffic, set 'allow.plaintext: true' in this cluster, or"
-                            + " pass --allow-plaintext");
+                            + " without --config pass --allow-plaintext");
         }
         TopologyChangeSettings changes = readChanges(cluster, mode, descriptions.isPresent());
         if (changes.hasAllowSafe() && mode != Mode.VIEWER) {
