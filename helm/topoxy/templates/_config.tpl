@@ -63,6 +63,7 @@
 {{- with include "topoxy.config.webhook" . | fromYaml -}}
 {{- $_ := set $own "webhook" . -}}
 {{- end -}}
+{{- include "topoxy.plainHttp" $own -}}
 {{- mergeOverwrite $shutdown (omit (deepCopy .Values.settings) "webhook") $own | toYaml }}
 {{- end }}
 

@@ -84,6 +84,31 @@ class ExposureTest {
         }
     }
 
+    /** In each case, URL stands for the endpoint, and ALLOW for the place of the setting that allows plain HTTP. */
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "settings: {webhook: {url: 'URL', token: t, ALLOW}}",
+                "settings: {webhook: {routes: [{applications: [a], url: 'URL', username: u, password: p, ALLOW}]}}",
+                "clusterSettings: {telemetry: {otlp: {url: 'URL', headers: {X-Scope-OrgID: a}, ALLOW}}}",
+                "clusterSettings: {topology.description: {openlineage: {url: 'URL', token: t, ALLOW}}}",
+                "upstream: {sasl: {mechanism: OAUTHBEARER, username: u, existingSecret: s, tokenEndpointUrl: 'URL'}}\n"
+                        + "clusterSettings: {ALLOW}"
+            })
+    void the_chart_refuses_credentials_over_plain_http_before_the_new_pod_would(String template) throws IOException {
+        String values = PLAIN + "mode: sidecar\n" + template;
+        String strict = values.replace("ALLOW", "allow.plaintext: false");
+
+        assertThatThrownBy(() -> Chart.render(strict.replace("URL", "http://other:8080/path")))
+                .hasMessageContainingAll("unencrypted", "'allow.plaintext: true'");
+        for (String accepted : List.of(
+                values.replace("ALLOW", "allow.plaintext: true").replace("URL", "http://other:8080/path"),
+                strict.replace("URL", "https://other/path"),
+                strict.replace("URL", "http://localhost:8080/path"))) {
+            assertThat(Chart.render(accepted).configurations()).hasSize(1);
+        }
+    }
+
     @Test
     void one_error_names_all_that_is_missing() {
         assertThatThrownBy(() -> Chart.render(PLAIN + "upstream: {tls: {enabled: true}, clientCredentialsSecret: c}\n"
