@@ -302,8 +302,7 @@ public final class KafkaTopologyStore extends HistoryStore implements TopicDocum
 
     private void writeMerged(String groupId) {
         unwritten.remove(groupId);
-        // A record without a cluster header comes from an earlier Topoxy release. Leave the merged document to that
-        // proxy, which writes it too.
+        // Writing an unclaimed document would give it the header of this cluster, to which it may not belong.
         if (closed
                 || ownership().isUnclaimed(groupId)
                 || documents().find(groupId).map(DocumentPosition::complete).orElse(true)) {
