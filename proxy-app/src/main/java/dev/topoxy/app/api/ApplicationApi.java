@@ -182,12 +182,9 @@ record ApplicationApi(ClusterLookup clusters, Supplier<List<String>> shortages, 
         String name = request.argument("application");
         cluster.demand(name);
         Optional<String> gap = cluster.whyIncomplete(name);
-        return TimelineReport.of(
-                name,
-                cluster.timeline(name).orElseThrow(() -> unknown(gap)),
-                cluster.verdictOn(name).application().history(),
-                length,
-                gap);
+        // The history is read first, so that none of its values is newer than the timeline's end.
+        Optional<MetricsHistory> history = cluster.verdictOn(name).application().history();
+        return TimelineReport.of(name, cluster.timeline(name).orElseThrow(() -> unknown(gap)), history, length, gap);
     }
 
     private History history(AdminRequest request) {

@@ -240,7 +240,6 @@ public final class ApplicationSnapshots {
                 || waits.readers(name).readers().stream().anyMatch(ChangelogReader::isOpen)
                 || sources.discovered().find(name).isPresent();
         Application application = take(name, membership, wasDeleted && !hasReaders, seen);
-        lags.record(application);
         siblings.record(application);
         return new Snapshot(
                 application,
@@ -250,6 +249,11 @@ public final class ApplicationSnapshots {
                 seen.merged().partitions().stream()
                         .map(ObservedPartition::lastUsed)
                         .max(Comparator.naturalOrder()));
+    }
+
+    /** Adds the lag and the rates of a snapshot to the charts. */
+    void recordLag(Application application) {
+        lags.record(application);
     }
 
     /** Continues an application's history with its last values, and keeps its offsets fresh for the next snapshot. */

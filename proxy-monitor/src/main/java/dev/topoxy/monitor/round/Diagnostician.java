@@ -279,6 +279,8 @@ public final class Diagnostician {
                 findings(application, topics, problems.withCurrentLag(application)),
                 snapshot.visibility());
         verdicts.put(verdict, !reported.isEmpty() || snapshots.exists(application));
+        // Readers date the charts by the verdict, so these must not get ahead of it.
+        snapshots.recordLag(application);
         if (found.isEmpty() && reported.isEmpty() && verdict.status() == Verdict.Status.HEALTHY) {
             schedule.foundHealthy(application);
         } else {

@@ -10,6 +10,7 @@ import dev.topoxy.filters.group.MemberEvent;
 import dev.topoxy.filters.group.Protocol;
 import dev.topoxy.filters.testkit.RelayedConnection;
 import dev.topoxy.monitor.judge.diagnosis.Problem;
+import dev.topoxy.monitor.model.application.Application;
 import dev.topoxy.monitor.model.offset.GroupOffsets;
 import dev.topoxy.monitor.model.offset.OffsetBreak.Cause;
 import dev.topoxy.monitor.model.offset.PartitionOffsets;
@@ -21,6 +22,8 @@ import java.lang.management.ManagementFactory;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.LongFunction;
@@ -385,6 +388,24 @@ class LagTest {
             assertThat(offsets().runsElsewhere()).isTrue();
             assertThat(world.problems()).isEmpty();
         });
+    }
+
+    @Test
+    void the_history_does_not_get_ahead_of_the_result_while_a_diagnosis_is_slow() {
+        running().stop();
+        List<Long> shownAndCharted = new ArrayList<>();
+        world.proxy.model.subscribe(event -> {
+            world.pause(6);
+            Application shown = world.shop();
+            shownAndCharted.add(shown.lag().orElseThrow());
+            for (float lag : shown.history().orElseThrow().lag()) {
+                shownAndCharted.add((long) lag);
+            }
+        });
+
+        world.secondsUntil(() -> !shownAndCharted.isEmpty());
+
+        assertThat(Collections.max(shownAndCharted)).isEqualTo(shownAndCharted.get(0));
     }
 
     @Test
