@@ -22,8 +22,8 @@ public record PartitionTime(long millis, Instant since, Optional<Jump> jump) {
      * A record whose timestamp was in the future. The record is among the offsets from {@code from} up to {@code to}.
      *
      * @param millis the record's timestamp
-     * @param wasSeen whether a proxy saw the timestamp jump. If false, the timestamp was already ahead at the first
-     *     known commit, and may always be ahead.
+     * @param wasSeen whether a proxy saw the timestamp jump. If false, it was ahead at the first known commit, or at the
+     *     first one after a break in the input, and may always be ahead.
      */
     public record Jump(long from, long to, long millis, Instant at, boolean wasSeen) {
 
@@ -56,8 +56,10 @@ public record PartitionTime(long millis, Instant since, Optional<Jump> jump) {
         long usualLead = advances ? Math.max(0, millis - Math.min(since.toEpochMilli(), now)) : 0;
         boolean jumps =
                 DiagnosisTimeouts.STREAM_TIME.isOverAfter(Duration.ofMillis(commit.streamTime() - now - usualLead));
-        // The usual lead is unknown after the first known commit, which may have been made long before it was seen.
-        boolean isSeen = advances && jump.map(Jump::wasSeen).orElse(true);
+        // Only a recent timestamp shows the usual lead. An older one, or the first known one, may hide a clock skew.
+        boolean followsClosely = !DiagnosisTimeouts.STREAM_TIME.isOverAfter(
+                Duration.between(since, commit.since()).abs());
+        boolean isSeen = advances && jump.map(Jump::wasSeen).orElse(followsClosely);
         Jump next = new Jump(
                 advances ? previous : Math.min(start, commit.offset()),
                 commit.offset(),

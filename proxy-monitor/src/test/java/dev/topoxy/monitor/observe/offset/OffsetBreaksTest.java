@@ -279,6 +279,33 @@ class OffsetBreaksTest {
     }
 
     @Test
+    void the_first_records_after_a_break_are_no_jump_if_the_clock_has_fallen_behind_meanwhile() {
+        SimulatedConsumer consumer = running();
+        world.input(0);
+        world.run(600);
+        world.clockError = Duration.ofHours(-1);
+        consumer.lead = Duration.ofHours(1);
+        runQuietly(120);
+
+        world.input(5);
+        runQuietly(120);
+    }
+
+    @Test
+    void a_record_from_the_future_after_a_break_is_a_problem_once_later_records_arrive() {
+        SimulatedConsumer consumer = running();
+        world.input(0);
+        world.run(600);
+        consumer.lead = Duration.ofHours(1);
+        world.input(5);
+        world.run(10);
+        consumer.lead = Duration.ZERO;
+        world.run(50);
+
+        assertThat(await(Kind.STREAM_TIME_AHEAD).text()).contains("partition 0 of payments");
+    }
+
+    @Test
     void a_time_that_was_ahead_from_the_start_is_a_problem_once_new_records_do_not_advance_it() {
         SimulatedConsumer consumer = idleAndAhead();
         world.run(120);
