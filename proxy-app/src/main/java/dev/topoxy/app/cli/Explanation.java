@@ -228,6 +228,7 @@ final class Explanation {
         ApplicationSummary summary = details.summary();
         String reason = summary.noMetrics();
         if (reason != null
+                && !reason.isEmpty()
                 && "streams".equals(summary.kind())
                 && !details.members().isEmpty()
                 && !details.shortages().contains(reason)) {

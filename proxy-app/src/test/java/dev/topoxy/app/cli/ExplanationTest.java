@@ -59,6 +59,14 @@ class ExplanationTest {
     }
 
     @Test
+    void missing_metrics_are_only_mentioned_with_their_reason() throws IOException {
+        String running = "{'status':'healthy','kind':'streams','members':[{'member':'a','memberState':'running'}]";
+
+        assertThat(explain(running + ",'noMetrics':'None arrive.'}")).contains("No live metrics: None arrive.");
+        assertThat(explain(running + "}")).doesNotContain("No live metrics");
+    }
+
+    @Test
     void what_was_learned_is_listed() throws IOException {
         assertThat(explain("{'status':'healthy','learned':['It is a job.']}"))
                 .contains("\nLearned as normal\n  It is a job.\n");
