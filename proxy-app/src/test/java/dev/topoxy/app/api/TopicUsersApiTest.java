@@ -125,6 +125,17 @@ class TopicUsersApiTest extends AbstractApiTest {
     }
 
     @Test
+    void a_topic_of_the_user_that_only_ends_like_a_repartition_topic_is_an_input_and_an_output() throws Exception {
+        StreamsBuilder builder = new StreamsBuilder();
+        builder.stream("orders").to("orders-repartition");
+        builder.stream("orders-repartition").to("totals");
+
+        push("shop", new Uuid(1, 1), Described.pushed(builder.build().describe()));
+
+        assertThat(roles("orders-repartition")).containsExactly("input", "output");
+    }
+
+    @Test
     void the_group_coordinator_says_which_stores_of_a_pushed_description_have_a_changelog() throws Exception {
         push("shop", new Uuid(1, 1), withTable());
 

@@ -29,6 +29,13 @@ public final class InternalTopics {
         return new InternalTopics(description);
     }
 
+    /** Leaves out the user's own topics that only end like internal ones, because they lack the application's prefix. */
+    public static InternalTopics of(String applicationId, StreamsGroupTopologyDescription description) {
+        InternalTopics internal = new InternalTopics(description);
+        internal.topics.removeIf(topic -> !isRepartitionTopic(applicationId, topic));
+        return internal;
+    }
+
     /** Returns whether Kafka Streams generates such names for internal topics. Other topics may have such names too. */
     public static boolean looksInternal(String topic) {
         return topic.endsWith("-repartition")

@@ -64,7 +64,7 @@ public record TopologySummary(
                 .orElse(stored);
         Set<String> matched = new HashSet<>(TopologyNames.allSourceTopics(description));
         matched.removeAll(TopologyNames.allSourceTopics(stored));
-        InternalTopics internal = InternalTopics.of(description);
+        InternalTopics internal = InternalTopics.of(group, description);
         return new TopologySummary(
                 current.digest(),
                 DescriptionCodec.encode(description).length,

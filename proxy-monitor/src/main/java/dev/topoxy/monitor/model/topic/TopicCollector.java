@@ -82,7 +82,7 @@ public final class TopicCollector {
             }
         }
         addAll(summary.writes(), Role.OUTPUT, Source.DESCRIBED);
-        summary.internal().forEach(this::writtenAndRead);
+        addAll(summary.internal(), Role.REPARTITION, Source.DESCRIBED);
         summary.flow().subtopologies().stream()
                 .flatMap(each -> each.stores().stream())
                 .forEach(store -> add(InternalTopics.changelog(application, store), Role.CHANGELOG, Source.DESCRIBED));
@@ -96,16 +96,6 @@ public final class TopicCollector {
         hasPattern = summary.flow().hasPattern();
         hasAll(summary.storedAt(), Role.INPUT, Role.REPARTITION, Role.CHANGELOG);
         return this;
-    }
-
-    /** Kafka Streams only manages a topic with the application's prefix. Any other is the user's own. */
-    private void writtenAndRead(String topic) {
-        if (InternalTopics.isRepartitionTopic(application, topic)) {
-            add(topic, Role.REPARTITION, Source.DESCRIBED);
-        } else {
-            add(topic, Role.INPUT, Source.DESCRIBED);
-            add(topic, Role.OUTPUT, Source.DESCRIBED);
-        }
     }
 
     /** Adds the topology of an application without a description, and what the version before it has left behind. */

@@ -17,7 +17,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -64,20 +63,5 @@ class TopicCollectorTest {
 
         assertThat(topics.usesOf(topic)).extracting(Use::role).containsExactly(role);
         assertThat(topics.usesOf(topic).get(0).lastSeen()).contains(at(second));
-    }
-
-    @Test
-    void a_topic_that_only_ends_like_a_repartition_topic_is_an_input_and_an_output() {
-        var flow = new TopicFlow(List.of(), List.of(), Set.of());
-        List<String> both = List.of("orders-repartition", "shop-totals-repartition");
-        var summary = new TopologySummary(
-                "", 0, at(200), 1, 0, 0, List.of(), Set.of(), List.of(), both, List.of(), Map.of(), flow);
-
-        ApplicationTopics topics = new TopicCollector("shop").described(summary).collect();
-
-        assertThat(topics.usesOf("orders-repartition")).extracting(Use::role).containsExactly(Role.INPUT, Role.OUTPUT);
-        assertThat(topics.usesOf("shop-totals-repartition"))
-                .extracting(Use::role)
-                .containsExactly(Role.REPARTITION);
     }
 }
