@@ -314,13 +314,14 @@ final class RebalanceLog {
     static List<Rebalance> merge(List<Rebalance> oldestFirst) {
         ArrayDeque<Rebalance> newestFirst = new ArrayDeque<>();
         Instant changed = Instant.EPOCH;
+        Instant memberAddedAt = Instant.EPOCH;
         List<MemberChange> earlier = new ArrayList<>();
         for (Rebalance part : oldestFirst) {
             Rebalance next = part.withTrigger(MemberChange.of(part).triggerAfter(earlier));
             earlier.add(0, MemberChange.of(next));
             Rebalance newest = newestFirst.peekFirst();
             boolean movesTasks = next.cause() == Cause.ASSIGNMENT && next.trigger() == RebalanceTrigger.UNKNOWN;
-            Instant over = changed.plus(movesTasks ? SETTLED : SAME_CAUSE);
+            Instant over = movesTasks ? changed.plus(SETTLED) : memberAddedAt.plus(SAME_CAUSE);
             if (newest != null && (movesTasks || isSameCause(newest, next)) && !over.isBefore(next.time())) {
                 newestFirst.removeFirst();
                 newestFirst.addFirst(newest.and(next));
@@ -328,6 +329,9 @@ final class RebalanceLog {
                 newestFirst.addFirst(next.withNumber(newestFirst.size() + 1));
             }
             changed = next.time();
+            if (!movesTasks) {
+                memberAddedAt = changed;
+            }
         }
         return List.copyOf(newestFirst);
     }
