@@ -161,7 +161,8 @@ class AfterTopicChangesIT {
         await().until(() -> app.streams().state() == KafkaStreams.State.ERROR);
         send(id + "-in", "second");
 
-        awaitProblem(id, table + " was deleted and created again");
+        // Whether Topoxy is certain depends on whether the client has asked for the new topic before it failed.
+        awaitProblem(id, table, "deleted and created again");
     }
 
     @Test

@@ -6,13 +6,18 @@ import dev.topoxy.monitor.model.application.Application;
 import dev.topoxy.monitor.model.expectation.DiagnosisTimeouts;
 import dev.topoxy.monitor.model.restore.Restores.LateTables;
 import dev.topoxy.monitor.model.restore.Restores.LateTables.Cause;
+import dev.topoxy.monitor.observe.traffic.ClientRole;
 import dev.topoxy.monitor.observe.traffic.TopicUse;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import org.apache.kafka.common.protocol.Errors;
 
 /** Finds global tables that are out of date, and names the table whose topic has ended an instance. */
 final class GlobalTableDiagnosis {
+
+    private static final String WHY_IT_STOPS =
+            "Kafka Streams stops if the topic of a global table no longer has the offset that it reads.";
 
     private GlobalTableDiagnosis() {}
 
@@ -75,27 +80,47 @@ final class GlobalTableDiagnosis {
                         + " do not help, because each reads the whole table.");
     }
 
-    /** Explains the end of an instance if the topic of a global table was created again just before it. */
+    /** Explains the end of an instance if the topic of a global table has lost the instance's offset just before it. */
     static Problem withCause(Problem problem, Application application) {
         if (problem.kind() != Kind.STOPPED
                 && problem.kind() != Kind.INSTANCE_FAILED
                 && !(problem.kind() == Kind.NO_PROGRESS && problem.subject().equals(StopDiagnosis.SILENT))) {
             return problem;
         }
+        return recreation(application, problem.since())
+                .or(() -> missingOffset(application, problem.since()))
+                .map(evidence -> FindingText.of("At that time, " + evidence + " " + WHY_IT_STOPS))
+                .map(text -> problem.explainedBy(ProblemCause.known(text)))
+                .orElse(problem);
+    }
+
+    private static Optional<String> recreation(Application application, Instant end) {
         TopicUse use = application.topicUse();
         List<String> recreated = use.topics(TopicUse.Kind.READ_GLOBALLY).stream()
                 .filter(topic -> use.size(topic)
                         .flatMap(TopicUse.Size::lastChange)
-                        .filter(change -> change.isRecreation() && isJustBefore(change.seen(), problem.since()))
+                        .filter(change -> change.isRecreation() && isJustBefore(change.seen(), end))
                         .isPresent())
                 .toList();
-        if (recreated.isEmpty()) {
-            return problem;
-        }
-        return problem.explainedBy(ProblemCause.known(FindingText.of("At that time, " + HumanReadable.names(recreated)
-                + (recreated.size() == 1 ? " was" : " were")
-                + " deleted and created again. Kafka Streams stops if the topic of a global table no longer has the"
-                + " offset that it reads.")));
+        return recreated.isEmpty()
+                ? Optional.empty()
+                : Optional.of(HumanReadable.names(recreated)
+                        + (recreated.size() == 1 ? " was" : " were")
+                        + " deleted and created again.");
+    }
+
+    /**
+     * If a topic is created again while one fetch waits for records, the client fails without asking for the new topic.
+     * The error is then the only evidence, and retention causes the same one.
+     */
+    private static Optional<String> missingOffset(Application application, Instant end) {
+        return application.errors().failures().stream()
+                .filter(failure -> failure.source().role() == ClientRole.GLOBAL_CONSUMER
+                        && failure.error().equals(Errors.OFFSET_OUT_OF_RANGE.name())
+                        && isJustBefore(failure.last(), end))
+                .findFirst()
+                .map(failure -> "the broker returned " + failure.error() + " for " + failure.topic()
+                        + ". That topic may have been deleted and created again, or may have lost unread records.");
     }
 
     /** The end of an instance may be dated by its last heartbeat, which can come before the cause. */

@@ -265,4 +265,25 @@ class GlobalTablesTest {
                 .isEqualTo(explains);
         assertThat(explained.hasKnownCause()).isEqualTo(explains);
     }
+
+    @ParameterizedTest
+    @CsvSource({"true, 3, true", "true, 600, false", "true, -600, false", "false, 3, false"})
+    void an_offset_out_of_range_only_explains_an_end_at_that_time_and_for_a_global_table(
+            boolean isGlobal, int secondsLater, boolean explains) {
+        keepUp(120, 20);
+        Problem ended = Problem.of(
+                Problem.Kind.STOPPED,
+                "Ended",
+                FindingText.EMPTY,
+                scene.instant().plusSeconds(secondsLater));
+
+        (isGlobal ? shop.globalConsumer : shop.consumer)
+                .exchange(request(0, position), TrafficScene.fetched(TABLE, -1, Errors.OFFSET_OUT_OF_RANGE), 12)
+                .run();
+
+        Problem explained = GlobalTableDiagnosis.withCause(ended, application());
+        assertThat(explained.text().contains("OFFSET_OUT_OF_RANGE for " + TABLE))
+                .isEqualTo(explains);
+        assertThat(explained.hasKnownCause()).isEqualTo(explains);
+    }
 }
