@@ -54,6 +54,8 @@ import org.junit.jupiter.api.io.TempDir;
 class FleetIT {
 
     private static final String APPLICATION = "spread";
+    private static final Map<String, String> STORE =
+            Map.of("topic", "spread-topologies", "fleet.topic", "spread-fleet");
     private static final Duration AWAIT_TIMEOUT = Duration.ofSeconds(90);
 
     @TempDir
@@ -65,10 +67,11 @@ class FleetIT {
     private final ShownApplication second = new ShownApplication(secondAdmin, APPLICATION);
 
     private ProxyProcess proxy(KafkaCluster cluster, int admin) throws IOException {
-        return proxy(cluster, admin, Map.of("topic", "spread-topologies", "fleet.topic", "spread-fleet"));
+        return proxy(cluster, admin, STORE, false);
     }
 
-    private ProxyProcess proxy(KafkaCluster cluster, int admin, Map<String, String> store) throws IOException {
+    private ProxyProcess proxy(KafkaCluster cluster, int admin, Map<String, String> store, boolean withThreadMetrics)
+            throws IOException {
         String listen = "127.0.0.1:" + FreePorts.consecutive(ProxyProcess.PORTS);
         Path config = Files.writeString(directory.resolve(admin + ".yaml"), """
             admin:
@@ -82,8 +85,13 @@ class FleetIT {
                   plugin.config: %s
                 telemetry:
                   interval.ms: 2000
+                  accept.rocksdb.crash.risk: %s
             """.formatted(
-                admin, cluster.bootstrap(KafkaBroker.INTERNAL), listen, new ObjectMapper().writeValueAsString(store)));
+                        admin,
+                        cluster.bootstrap(KafkaBroker.INTERNAL),
+                        listen,
+                        new ObjectMapper().writeValueAsString(store),
+                        withThreadMetrics));
         return ProxyProcess.withConfig(config, listen, directory.resolve(admin + ".log"));
     }
 
@@ -111,8 +119,9 @@ class FleetIT {
         StreamsApp.Setup direct = StreamsApp.Setup.of(cluster.bootstrap(), APPLICATION);
         cluster.createTopics(4, direct.topics().all().toArray(String[]::new));
         ScheduledExecutorService load = Executors.newSingleThreadScheduledExecutor();
-        try (ProxyProcess one = proxy(cluster, firstAdmin);
-                ProxyProcess two = proxy(cluster, secondAdmin);
+        // One instance does not commit, so only the metrics of its threads show how fast it reads.
+        try (ProxyProcess one = proxy(cluster, firstAdmin, STORE, true);
+                ProxyProcess two = proxy(cluster, secondAdmin, STORE, true);
                 Admin kafka = cluster.admin();
                 KafkaProducer<String, String> producer = new KafkaProducer<>(
                         Map.of("bootstrap.servers", cluster.bootstrap()),
@@ -260,7 +269,7 @@ class FleetIT {
         Map<String, String> store = new HashMap<>(Map.of(
                 "topic", "alone-topologies", "fleet.topic", "alone-fleet", "bootstrap.servers", cluster.bootstrap()));
         BrokerSasl.plainClient("alice", "alice-secret").forEach((name, value) -> store.put("client." + name, value));
-        try (ProxyProcess proxy = proxy(cluster, firstAdmin, store);
+        try (ProxyProcess proxy = proxy(cluster, firstAdmin, store, false);
                 KafkaConsumer<String, String> consumer = consumer(proxy)) {
             consumer.subscribe(List.of("alone-input"));
             await("metrics of the consumer", () -> {
