@@ -59,11 +59,13 @@ class CutOffPageIT {
                                             STATUS + " === 'Healthy' && !document.querySelector('.shortage-banner')")
                                     .booleanValue();
                         });
+                // Partitions without a commit are no longer shown once the consumer's session has ended.
+                consumer.commitSync();
 
                 cluster.broker().kill9();
 
                 browser.await("document.querySelector('.shortage-banner')?.textContent.includes('is cut off')");
-                browser.await("document.querySelector('.diagnosis.calm')?.textContent.includes('status is unknown')");
+                browser.await(STATUS + ".includes('is unreachable')");
                 browser.await("document.querySelectorAll('.partition .state').length === 2");
                 browser.screenshot(PageCases.PICTURES.resolve("cut-off.png"));
                 assertThat(browser.evaluate("document.querySelector('.figures').textContent")
