@@ -224,6 +224,11 @@ class CommandsIT {
                     .allSatisfy(command -> assertThat(shell.run(command + " || [ $? = 4 ]"))
                             .containsPattern("\norders +1 .* none found\n"));
 
+            // The application has state, so the change is not safe without the steps.
+            assertThat(ExampleKind.TOPIC_CHANGE.texts())
+                    .isNotEmpty()
+                    .allSatisfy(command -> assertThat(shell.run("! " + command)).contains("Add the partitions."));
+
             try (StreamsApp next = startApplication(proxy, "orders-next", settings)) {
                 NativeTopology.awaitAvailable(proxy, next.setup().applicationId());
                 ExampleKind.QUERY.texts().forEach(shell::run);

@@ -43,6 +43,8 @@ public enum ExampleKind {
 
     /** Steps with placeholders. PastedCommandsIT follows them. */
     PROCEDURE("sh", "kafka-\\S+ .* (INPUTS|FILE) .*--dry-run", "kafka-\\S+ --delete-offsets .* TOPIC"),
+    /** Needs a stopped application. FollowedAdviceIT saves its offsets in this way. */
+    SAVING_OFFSETS("sh", "kafka-consumer-groups.sh --reset-offsets --to-current .*"),
     /** Run by SingleSignOnIT. */
     SINGLE_SIGN_ON("sh", "oauth2-proxy .*"),
 
@@ -83,6 +85,7 @@ public enum ExampleKind {
     FIRST_DESCRIPTION("sh", ".*\\$KAFKA_HOME.*"),
     INSTALLATION("sh", "(tar|cd|mkdir|openssl|source) .*"),
     CONFIGURATION_CHECK("sh", "bin/topoxy (check .*|.* --check)"),
+    TOPIC_CHANGE("sh", "topoxy topic .* --partitions .*"),
     AUDIT("sh", "bin/topoxy audit .*"),
     VIEWER("sh", "bin/topoxy --mode viewer .*"),
     START("sh", "bin/topoxy --.*"),
