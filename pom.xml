@@ -29,7 +29,7 @@
 
     <properties>
         <!-- The version of the program, the archive and the image. docs/generate copies it to the chart and the example plugin. -->
-        <revision>0.9.0</revision>
+        <revision>0.10.0</revision>
 
         <maven.compiler.release>17</maven.compiler.release>
         <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>

@@ -9,7 +9,7 @@
     <version>1.0-SNAPSHOT</version>
 
     <properties>
-        <topoxy.version>0.9.0</topoxy.version>
+        <topoxy.version>0.10.0</topoxy.version>
         <!-- The unpacked archive of Topoxy. Change it if you move this project. -->
         <topoxy.home>${project.basedir}/../..</topoxy.home>
 

@@ -6,11 +6,11 @@ metadata:
   name: topoxy
   namespace: "streams"
   labels:
-    helm.sh/chart: topoxy-0.9.0
+    helm.sh/chart: topoxy-0.10.0
     app.kubernetes.io/name: "topoxy"
     app.kubernetes.io/instance: "topoxy"
     app.kubernetes.io/component: gateway
-    app.kubernetes.io/version: "0.9.0"
+    app.kubernetes.io/version: "0.10.0"
     app.kubernetes.io/part-of: topoxy
     app.kubernetes.io/managed-by: Helm
 spec:
@@ -28,11 +28,11 @@ metadata:
   name: topoxy
   namespace: "streams"
   labels:
-    helm.sh/chart: topoxy-0.9.0
+    helm.sh/chart: topoxy-0.10.0
     app.kubernetes.io/name: "topoxy"
     app.kubernetes.io/instance: "topoxy"
     app.kubernetes.io/component: gateway
-    app.kubernetes.io/version: "0.9.0"
+    app.kubernetes.io/version: "0.10.0"
     app.kubernetes.io/part-of: topoxy
     app.kubernetes.io/managed-by: Helm
 automountServiceAccountToken: false
@@ -44,11 +44,11 @@ metadata:
   name: topoxy
   namespace: "streams"
   labels:
-    helm.sh/chart: topoxy-0.9.0
+    helm.sh/chart: topoxy-0.10.0
     app.kubernetes.io/name: "topoxy"
     app.kubernetes.io/instance: "topoxy"
     app.kubernetes.io/component: gateway
-    app.kubernetes.io/version: "0.9.0"
+    app.kubernetes.io/version: "0.10.0"
     app.kubernetes.io/part-of: topoxy
     app.kubernetes.io/managed-by: Helm
 spec:
@@ -252,11 +252,11 @@ metadata:
   name: topoxy-admin
   namespace: "streams"
   labels:
-    helm.sh/chart: topoxy-0.9.0
+    helm.sh/chart: topoxy-0.10.0
     app.kubernetes.io/name: "topoxy"
     app.kubernetes.io/instance: "topoxy"
     app.kubernetes.io/component: gateway
-    app.kubernetes.io/version: "0.9.0"
+    app.kubernetes.io/version: "0.10.0"
     app.kubernetes.io/part-of: topoxy
     app.kubernetes.io/managed-by: Helm
     topoxy.dev/service: admin
@@ -280,11 +280,11 @@ metadata:
   name: topoxy
   namespace: "streams"
   labels:
-    helm.sh/chart: topoxy-0.9.0
+    helm.sh/chart: topoxy-0.10.0
     app.kubernetes.io/name: "topoxy"
     app.kubernetes.io/instance: "topoxy"
     app.kubernetes.io/component: gateway
-    app.kubernetes.io/version: "0.9.0"
+    app.kubernetes.io/version: "0.10.0"
     app.kubernetes.io/part-of: topoxy
     app.kubernetes.io/managed-by: Helm
 spec:
@@ -302,11 +302,11 @@ spec:
   template:
     metadata:
       labels:
-        helm.sh/chart: topoxy-0.9.0
+        helm.sh/chart: topoxy-0.10.0
         app.kubernetes.io/name: "topoxy"
         app.kubernetes.io/instance: "topoxy"
         app.kubernetes.io/component: gateway
-        app.kubernetes.io/version: "0.9.0"
+        app.kubernetes.io/version: "0.10.0"
         app.kubernetes.io/part-of: topoxy
         app.kubernetes.io/managed-by: Helm
     spec:
@@ -323,7 +323,7 @@ spec:
           type: RuntimeDefault
       containers:
         - name: topoxy
-          image: localhost/topoxy:0.9.0
+          image: localhost/topoxy:0.10.0
           imagePullPolicy: IfNotPresent
           command:
             - java

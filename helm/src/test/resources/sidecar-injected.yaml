@@ -6,11 +6,11 @@ metadata:
   name: topoxy
   namespace: "streams"
   labels:
-    helm.sh/chart: topoxy-0.9.0
+    helm.sh/chart: topoxy-0.10.0
     app.kubernetes.io/name: "topoxy"
     app.kubernetes.io/instance: "topoxy"
     app.kubernetes.io/component: sidecar
-    app.kubernetes.io/version: "0.9.0"
+    app.kubernetes.io/version: "0.10.0"
     app.kubernetes.io/part-of: topoxy
     app.kubernetes.io/managed-by: Helm
 automountServiceAccountToken: false
@@ -22,11 +22,11 @@ metadata:
   name: topoxy-viewer
   namespace: "streams"
   labels:
-    helm.sh/chart: topoxy-0.9.0
+    helm.sh/chart: topoxy-0.10.0
     app.kubernetes.io/name: "topoxy"
     app.kubernetes.io/instance: "topoxy"
     app.kubernetes.io/component: viewer
-    app.kubernetes.io/version: "0.9.0"
+    app.kubernetes.io/version: "0.10.0"
     app.kubernetes.io/part-of: topoxy
     app.kubernetes.io/managed-by: Helm
     topoxy.dev/service: admin
@@ -48,11 +48,11 @@ metadata:
   name: topoxy-viewer
   namespace: "streams"
   labels:
-    helm.sh/chart: topoxy-0.9.0
+    helm.sh/chart: topoxy-0.10.0
     app.kubernetes.io/name: "topoxy"
     app.kubernetes.io/instance: "topoxy"
     app.kubernetes.io/component: viewer
-    app.kubernetes.io/version: "0.9.0"
+    app.kubernetes.io/version: "0.10.0"
     app.kubernetes.io/part-of: topoxy
     app.kubernetes.io/managed-by: Helm
 spec:
@@ -65,11 +65,11 @@ spec:
   template:
     metadata:
       labels:
-        helm.sh/chart: topoxy-0.9.0
+        helm.sh/chart: topoxy-0.10.0
         app.kubernetes.io/name: "topoxy"
         app.kubernetes.io/instance: "topoxy"
         app.kubernetes.io/component: viewer
-        app.kubernetes.io/version: "0.9.0"
+        app.kubernetes.io/version: "0.10.0"
         app.kubernetes.io/part-of: topoxy
         app.kubernetes.io/managed-by: Helm
     spec:
@@ -78,7 +78,7 @@ spec:
       enableServiceLinks: false
       containers:
         - name: topoxy
-          image: localhost/topoxy:0.9.0
+          image: localhost/topoxy:0.10.0
           imagePullPolicy: IfNotPresent
           command:
             - java
@@ -165,14 +165,14 @@ kind: MutatingAdmissionPolicy
 metadata:
   name: topoxy.streams.topoxy.dev
   labels:
-    helm.sh/chart: topoxy-0.9.0
+    helm.sh/chart: topoxy-0.10.0
     app.kubernetes.io/name: "topoxy"
     app.kubernetes.io/instance: "topoxy"
     app.kubernetes.io/component: sidecar
-    app.kubernetes.io/version: "0.9.0"
+    app.kubernetes.io/version: "0.10.0"
     app.kubernetes.io/part-of: topoxy
     app.kubernetes.io/managed-by: Helm
-    topoxy.dev/sidecar: "707cd4a29e"
+    topoxy.dev/sidecar: "af0d1303a2"
 spec:
   failurePolicy: Fail
   reinvocationPolicy: IfNeeded
@@ -277,8 +277,8 @@ spec:
             ? []
             : [JSONPatch{op: "add", path: "/spec/initContainers", value: []}])
           + (variables.secret == ""
-            ? [JSONPatch{op: "add", path: "/spec/initContainers/0", value: {"command": dyn([dyn("java"), dyn("@lib/options/sidecar"), dyn("@topoxy")]), "env": dyn([dyn({"name": dyn("TOPOXY_CONFIG"), "value": dyn("admin:\n  listen: 0.0.0.0:9190\n  open: metrics\n  token: $${TOPOXY_ADMIN_TOKEN}\nclusters:\n- listen: 127.0.0.1:19092\n  name: main\n  topology.description:\n    group.streams.topology.description.class: kafka\n  upstream:\n    client.login: own\n    command.config: /etc/topoxy/command-config/client.properties\nmode: sidecar\nshutdown.deadline.ms: 20000\nshutdown.delay.ms: 0\n")}), dyn({"name": dyn("TOPOXY_ADMIN_TOKEN"), "valueFrom": dyn({"secretKeyRef": dyn({"key": dyn("token"), "name": dyn("topoxy-token")})})}), dyn({"name": dyn("TOPOXY_LOG_LEVEL"), "value": dyn("INFO")}), dyn({"name": dyn("TOPOXY_LOG_FORMAT"), "value": dyn("text")})]), "image": dyn("localhost/topoxy:0.9.0"), "imagePullPolicy": dyn("IfNotPresent"), "livenessProbe": dyn({"failureThreshold": dyn(6), "httpGet": dyn({"path": dyn("/livez"), "port": dyn(9190)}), "periodSeconds": dyn(10), "timeoutSeconds": dyn(5)}), "name": dyn("topoxy"), "ports": dyn([dyn({"containerPort": dyn(9190), "name": dyn("topoxy-admin")})]), "resources": dyn({"limits": dyn({"memory": dyn("512Mi")}), "requests": dyn({"cpu": dyn("50m"), "memory": dyn("160Mi")})}), "restartPolicy": dyn("Always"), "securityContext": dyn({"allowPrivilegeEscalation": dyn(false), "capabilities": dyn({"drop": dyn([dyn("ALL")])}), "readOnlyRootFilesystem": dyn(true), "runAsGroup": dyn(65532), "runAsNonRoot": dyn(true), "runAsUser": dyn(65532), "seccompProfile": dyn({"type": dyn("RuntimeDefault")})}), "startupProbe": dyn({"failureThreshold": dyn(300), "httpGet": dyn({"path": dyn("/startupz"), "port": dyn(9190)}), "periodSeconds": dyn(1), "timeoutSeconds": dyn(2)}), "terminationMessagePolicy": dyn("FallbackToLogsOnError"), "volumeMounts": dyn([dyn({"mountPath": dyn("/etc/topoxy/command-config"), "name": dyn("topoxy-command-config"), "readOnly": dyn(true)})])}}]
-            : [JSONPatch{op: "add", path: "/spec/initContainers/0", value: {"command": dyn([dyn("java"), dyn("@lib/options/sidecar"), dyn("@topoxy")]), "env": dyn([dyn({"name": dyn("TOPOXY_CONFIG"), "value": dyn("admin:\n  listen: 0.0.0.0:9190\n  open: metrics\n  token: $${TOPOXY_ADMIN_TOKEN}\nclusters:\n- listen: 127.0.0.1:19092\n  name: main\n  topology.description:\n    group.streams.topology.description.class: kafka\n  upstream:\n    client.credentials.file: /etc/topoxy/client-credentials/client.properties\n    client.login: own\n    command.config: /etc/topoxy/command-config/client.properties\nmode: sidecar\nshutdown.deadline.ms: 20000\nshutdown.delay.ms: 0\n")}), dyn({"name": dyn("TOPOXY_ADMIN_TOKEN"), "valueFrom": dyn({"secretKeyRef": dyn({"key": dyn("token"), "name": dyn("topoxy-token")})})}), dyn({"name": dyn("TOPOXY_LOG_LEVEL"), "value": dyn("INFO")}), dyn({"name": dyn("TOPOXY_LOG_FORMAT"), "value": dyn("text")})]), "image": dyn("localhost/topoxy:0.9.0"), "imagePullPolicy": dyn("IfNotPresent"), "livenessProbe": dyn({"failureThreshold": dyn(6), "httpGet": dyn({"path": dyn("/livez"), "port": dyn(9190)}), "periodSeconds": dyn(10), "timeoutSeconds": dyn(5)}), "name": dyn("topoxy"), "ports": dyn([dyn({"containerPort": dyn(9190), "name": dyn("topoxy-admin")})]), "resources": dyn({"limits": dyn({"memory": dyn("512Mi")}), "requests": dyn({"cpu": dyn("50m"), "memory": dyn("160Mi")})}), "restartPolicy": dyn("Always"), "securityContext": dyn({"allowPrivilegeEscalation": dyn(false), "capabilities": dyn({"drop": dyn([dyn("ALL")])}), "readOnlyRootFilesystem": dyn(true), "runAsGroup": dyn(65532), "runAsNonRoot": dyn(true), "runAsUser": dyn(65532), "seccompProfile": dyn({"type": dyn("RuntimeDefault")})}), "startupProbe": dyn({"failureThreshold": dyn(300), "httpGet": dyn({"path": dyn("/startupz"), "port": dyn(9190)}), "periodSeconds": dyn(1), "timeoutSeconds": dyn(2)}), "terminationMessagePolicy": dyn("FallbackToLogsOnError"), "volumeMounts": dyn([dyn({"mountPath": dyn("/etc/topoxy/client-credentials"), "name": dyn("topoxy-client-credentials"), "readOnly": dyn(true)}), dyn({"mountPath": dyn("/etc/topoxy/command-config"), "name": dyn("topoxy-command-config"), "readOnly": dyn(true)})])}}])
+            ? [JSONPatch{op: "add", path: "/spec/initContainers/0", value: {"command": dyn([dyn("java"), dyn("@lib/options/sidecar"), dyn("@topoxy")]), "env": dyn([dyn({"name": dyn("TOPOXY_CONFIG"), "value": dyn("admin:\n  listen: 0.0.0.0:9190\n  open: metrics\n  token: $${TOPOXY_ADMIN_TOKEN}\nclusters:\n- listen: 127.0.0.1:19092\n  name: main\n  topology.description:\n    group.streams.topology.description.class: kafka\n  upstream:\n    client.login: own\n    command.config: /etc/topoxy/command-config/client.properties\nmode: sidecar\nshutdown.deadline.ms: 20000\nshutdown.delay.ms: 0\n")}), dyn({"name": dyn("TOPOXY_ADMIN_TOKEN"), "valueFrom": dyn({"secretKeyRef": dyn({"key": dyn("token"), "name": dyn("topoxy-token")})})}), dyn({"name": dyn("TOPOXY_LOG_LEVEL"), "value": dyn("INFO")}), dyn({"name": dyn("TOPOXY_LOG_FORMAT"), "value": dyn("text")})]), "image": dyn("localhost/topoxy:0.10.0"), "imagePullPolicy": dyn("IfNotPresent"), "livenessProbe": dyn({"failureThreshold": dyn(6), "httpGet": dyn({"path": dyn("/livez"), "port": dyn(9190)}), "periodSeconds": dyn(10), "timeoutSeconds": dyn(5)}), "name": dyn("topoxy"), "ports": dyn([dyn({"containerPort": dyn(9190), "name": dyn("topoxy-admin")})]), "resources": dyn({"limits": dyn({"memory": dyn("512Mi")}), "requests": dyn({"cpu": dyn("50m"), "memory": dyn("160Mi")})}), "restartPolicy": dyn("Always"), "securityContext": dyn({"allowPrivilegeEscalation": dyn(false), "capabilities": dyn({"drop": dyn([dyn("ALL")])}), "readOnlyRootFilesystem": dyn(true), "runAsGroup": dyn(65532), "runAsNonRoot": dyn(true), "runAsUser": dyn(65532), "seccompProfile": dyn({"type": dyn("RuntimeDefault")})}), "startupProbe": dyn({"failureThreshold": dyn(300), "httpGet": dyn({"path": dyn("/startupz"), "port": dyn(9190)}), "periodSeconds": dyn(1), "timeoutSeconds": dyn(2)}), "terminationMessagePolicy": dyn("FallbackToLogsOnError"), "volumeMounts": dyn([dyn({"mountPath": dyn("/etc/topoxy/command-config"), "name": dyn("topoxy-command-config"), "readOnly": dyn(true)})])}}]
+            : [JSONPatch{op: "add", path: "/spec/initContainers/0", value: {"command": dyn([dyn("java"), dyn("@lib/options/sidecar"), dyn("@topoxy")]), "env": dyn([dyn({"name": dyn("TOPOXY_CONFIG"), "value": dyn("admin:\n  listen: 0.0.0.0:9190\n  open: metrics\n  token: $${TOPOXY_ADMIN_TOKEN}\nclusters:\n- listen: 127.0.0.1:19092\n  name: main\n  topology.description:\n    group.streams.topology.description.class: kafka\n  upstream:\n    client.credentials.file: /etc/topoxy/client-credentials/client.properties\n    client.login: own\n    command.config: /etc/topoxy/command-config/client.properties\nmode: sidecar\nshutdown.deadline.ms: 20000\nshutdown.delay.ms: 0\n")}), dyn({"name": dyn("TOPOXY_ADMIN_TOKEN"), "valueFrom": dyn({"secretKeyRef": dyn({"key": dyn("token"), "name": dyn("topoxy-token")})})}), dyn({"name": dyn("TOPOXY_LOG_LEVEL"), "value": dyn("INFO")}), dyn({"name": dyn("TOPOXY_LOG_FORMAT"), "value": dyn("text")})]), "image": dyn("localhost/topoxy:0.10.0"), "imagePullPolicy": dyn("IfNotPresent"), "livenessProbe": dyn({"failureThreshold": dyn(6), "httpGet": dyn({"path": dyn("/livez"), "port": dyn(9190)}), "periodSeconds": dyn(10), "timeoutSeconds": dyn(5)}), "name": dyn("topoxy"), "ports": dyn([dyn({"containerPort": dyn(9190), "name": dyn("topoxy-admin")})]), "resources": dyn({"limits": dyn({"memory": dyn("512Mi")}), "requests": dyn({"cpu": dyn("50m"), "memory": dyn("160Mi")})}), "restartPolicy": dyn("Always"), "securityContext": dyn({"allowPrivilegeEscalation": dyn(false), "capabilities": dyn({"drop": dyn([dyn("ALL")])}), "readOnlyRootFilesystem": dyn(true), "runAsGroup": dyn(65532), "runAsNonRoot": dyn(true), "runAsUser": dyn(65532), "seccompProfile": dyn({"type": dyn("RuntimeDefault")})}), "startupProbe": dyn({"failureThreshold": dyn(300), "httpGet": dyn({"path": dyn("/startupz"), "port": dyn(9190)}), "periodSeconds": dyn(1), "timeoutSeconds": dyn(2)}), "terminationMessagePolicy": dyn("FallbackToLogsOnError"), "volumeMounts": dyn([dyn({"mountPath": dyn("/etc/topoxy/client-credentials"), "name": dyn("topoxy-client-credentials"), "readOnly": dyn(true)}), dyn({"mountPath": dyn("/etc/topoxy/command-config"), "name": dyn("topoxy-command-config"), "readOnly": dyn(true)})])}}])
     - patchType: JSONPatch
       jsonPatch:
         expression: |
@@ -310,7 +310,7 @@ spec:
     - patchType: JSONPatch
       jsonPatch:
         expression: |
-          [JSONPatch{op: "add", path: "/metadata/labels/topoxy.dev~1sidecar", value: "707cd4a29e"}]
+          [JSONPatch{op: "add", path: "/metadata/labels/topoxy.dev~1sidecar", value: "af0d1303a2"}]
     # A variable is replaced in its place, because later ones may refer to it.
     - patchType: JSONPatch
       jsonPatch:
@@ -365,11 +365,11 @@ kind: MutatingAdmissionPolicy
 metadata:
   name: limit-ranges.topoxy.streams.topoxy.dev
   labels:
-    helm.sh/chart: topoxy-0.9.0
+    helm.sh/chart: topoxy-0.10.0
     app.kubernetes.io/name: "topoxy"
     app.kubernetes.io/instance: "topoxy"
     app.kubernetes.io/component: sidecar
-    app.kubernetes.io/version: "0.9.0"
+    app.kubernetes.io/version: "0.10.0"
     app.kubernetes.io/part-of: topoxy
     app.kubernetes.io/managed-by: Helm
 spec:
@@ -463,11 +463,11 @@ kind: MutatingAdmissionPolicy
 metadata:
   name: meshes.topoxy.streams.topoxy.dev
   labels:
-    helm.sh/chart: topoxy-0.9.0
+    helm.sh/chart: topoxy-0.10.0
     app.kubernetes.io/name: "topoxy"
     app.kubernetes.io/instance: "topoxy"
     app.kubernetes.io/component: sidecar
-    app.kubernetes.io/version: "0.9.0"
+    app.kubernetes.io/version: "0.10.0"
     app.kubernetes.io/part-of: topoxy
     app.kubernetes.io/managed-by: Helm
 spec:
@@ -511,11 +511,11 @@ kind: MutatingAdmissionPolicyBinding
 metadata:
   name: topoxy.streams.topoxy.dev
   labels:
-    helm.sh/chart: topoxy-0.9.0
+    helm.sh/chart: topoxy-0.10.0
     app.kubernetes.io/name: "topoxy"
     app.kubernetes.io/instance: "topoxy"
     app.kubernetes.io/component: sidecar
-    app.kubernetes.io/version: "0.9.0"
+    app.kubernetes.io/version: "0.10.0"
     app.kubernetes.io/part-of: topoxy
     app.kubernetes.io/managed-by: Helm
 spec:
@@ -527,11 +527,11 @@ kind: MutatingAdmissionPolicyBinding
 metadata:
   name: limit-ranges.topoxy.streams.topoxy.dev
   labels:
-    helm.sh/chart: topoxy-0.9.0
+    helm.sh/chart: topoxy-0.10.0
     app.kubernetes.io/name: "topoxy"
     app.kubernetes.io/instance: "topoxy"
     app.kubernetes.io/component: sidecar
-    app.kubernetes.io/version: "0.9.0"
+    app.kubernetes.io/version: "0.10.0"
     app.kubernetes.io/part-of: topoxy
     app.kubernetes.io/managed-by: Helm
 spec:
@@ -546,11 +546,11 @@ kind: MutatingAdmissionPolicyBinding
 metadata:
   name: meshes.topoxy.streams.topoxy.dev
   labels:
-    helm.sh/chart: topoxy-0.9.0
+    helm.sh/chart: topoxy-0.10.0
     app.kubernetes.io/name: "topoxy"
     app.kubernetes.io/instance: "topoxy"
     app.kubernetes.io/component: sidecar
-    app.kubernetes.io/version: "0.9.0"
+    app.kubernetes.io/version: "0.10.0"
     app.kubernetes.io/part-of: topoxy
     app.kubernetes.io/managed-by: Helm
 spec:
@@ -562,11 +562,11 @@ kind: ValidatingAdmissionPolicy
 metadata:
   name: annotations.topoxy.streams.topoxy.dev
   labels:
-    helm.sh/chart: topoxy-0.9.0
+    helm.sh/chart: topoxy-0.10.0
     app.kubernetes.io/name: "topoxy"
     app.kubernetes.io/instance: "topoxy"
     app.kubernetes.io/component: sidecar
-    app.kubernetes.io/version: "0.9.0"
+    app.kubernetes.io/version: "0.10.0"
     app.kubernetes.io/part-of: topoxy
     app.kubernetes.io/managed-by: Helm
 spec:
@@ -613,11 +613,11 @@ kind: ValidatingAdmissionPolicyBinding
 metadata:
   name: annotations.topoxy.streams.topoxy.dev
   labels:
-    helm.sh/chart: topoxy-0.9.0
+    helm.sh/chart: topoxy-0.10.0
     app.kubernetes.io/name: "topoxy"
     app.kubernetes.io/instance: "topoxy"
     app.kubernetes.io/component: sidecar
-    app.kubernetes.io/version: "0.9.0"
+    app.kubernetes.io/version: "0.10.0"
     app.kubernetes.io/part-of: topoxy
     app.kubernetes.io/managed-by: Helm
 spec:
