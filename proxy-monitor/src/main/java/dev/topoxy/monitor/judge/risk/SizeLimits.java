@@ -64,7 +64,8 @@ final class SizeLimits {
         if (limit.orElse(DEFAULT_BYTES) >= DEFAULT_BYTES) {
             return named.withCommand(ShellCommand.DESCRIBE_TOPIC, topic);
         }
-        return named.adding(FindingText.EMPTY.nextStep("The command raises it to Kafka's default of about 1 MB."))
+        return named.adding(
+                        FindingText.EMPTY.nextStep("The command raises the limit to Kafka's default of about 1 MB."))
                 .withCommand(ShellCommand.ACCEPT_USUAL_RECORDS, topic);
     }
 }
