@@ -58,6 +58,9 @@ abstract class DrawingCases extends PageCases {
 
     @Test
     void a_drawing_opens_whole_or_with_its_problem_in_view() {
+        // On a busy machine, the application can have a real problem for a while.
+        open(application("shop", ""));
+        browser.await("document.querySelector('.diagnosis.calm')");
         open(application("shop", "/topology"));
         browser.await(inView(".topology", ".topic"));
 
