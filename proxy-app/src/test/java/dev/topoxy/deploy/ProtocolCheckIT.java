@@ -37,7 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Asks {@code topoxy check-protocol} about classic applications. Then the same applications confirm the answer, with the
  * streams protocol and without Topoxy.
  */
-@Tag("long")
+@Tag("rest")
 class ProtocolCheckIT {
 
     private static final Map<String, String> CLASSIC =

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Compares new versions with an application that runs on a real broker. */
-@Tag("long")
+@Tag("rest")
 class RunningTopologyIT {
 
     private static final String APPLICATION = "running-clicks";

@@ -70,7 +70,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * Pastes what Topoxy prints into a shell with Kafka's tools. The broker requires TLS, logins and ACLs. Beside the stopped
  * application {@code orders}, it has {@code orders-eu}, and a topic of another team that is named like a changelog.
  */
-@Tag("long")
+@Tag("rest")
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
 class PastedCommandsIT {
 

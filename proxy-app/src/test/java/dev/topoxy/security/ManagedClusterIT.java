@@ -72,7 +72,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Takes a new user's steps with a cluster that has TLS, logins, ACLs and a policy for topics. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
-@Tag("long")
+@Tag("rest")
 class ManagedClusterIT {
 
     private static final String POLICY = "dev.topoxy.testplugin.ManagedTopicPolicy";

@@ -40,7 +40,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests the settings of the topic of a {@code kafka} store, and runs the commands that Topoxy prints for it. */
-@Tag("long")
+@Tag("rest")
 class TopicAdviceIT {
 
     private static final Map<String, String> NEEDED = Map.of(
