@@ -27,6 +27,7 @@ import org.apache.kafka.streams.state.Stores;
  */
 final class TopicFixes {
 
+    private static final List<String> VALUES = List.of("a", "b", "c");
     private static final Duration WEEK = Duration.ofDays(7);
     private static final Duration DAY = Duration.ofDays(1);
     private static final Map<String, String> EXPIRING = Map.of("cleanup.policy", "delete", "retention.ms", "3600000");
@@ -187,10 +188,8 @@ final class TopicFixes {
     private void assertStateSurvivesCompaction(String settings, Consumer<StreamsBuilder> topology) throws Exception {
         app.create(app.input, app.output);
         app.create(changelog, UNLIMITED);
-        sendThreeValues(app.input);
-        app.with(Map.of("statestore.cache.max.bytes", 0, "producer.batch.size", 0))
-                .start(topology);
-        app.awaitCommit(3);
+        app.start(topology);
+        processThreeValues(app.input);
 
         compact(settings);
 
@@ -210,9 +209,8 @@ final class TopicFixes {
                 .to(app.output);
         app.create(app.input, app.output, table);
         app.create(changelog, UNLIMITED);
-        sendThreeValues(table);
-        app.with(Map.of("producer.batch.size", 0)).start(lookUp);
-        await("the rows to be committed").until(() -> app.committed(table) == 3);
+        app.start(lookUp);
+        processThreeValues(table);
 
         compact("cleanup.policy=compact,min.compaction.lag.ms=" + DAY.plus(DAY).toMillis());
 
@@ -285,11 +283,22 @@ final class TopicFixes {
 
     /** Sends values of one key, whose timestamps put each into a segment of its own. */
     private void sendThreeValues(String topic) throws Exception {
-        Instant time = longAgo;
-        for (String value : List.of("a", "b", "c")) {
-            app.send(topic, "key", value, time);
-            time = time.plusSeconds(10);
+        for (int offset = 0; offset < VALUES.size(); offset++) {
+            sendValue(topic, offset);
         }
+    }
+
+    /** Waits for the commit of each value, because two in one batch of the changelog would share a segment. */
+    private void processThreeValues(String topic) throws Exception {
+        for (int offset = 0; offset < VALUES.size(); offset++) {
+            sendValue(topic, offset);
+            int next = offset + 1;
+            await("a commit in " + topic).until(() -> app.committed(topic) == next);
+        }
+    }
+
+    private void sendValue(String topic, int offset) throws Exception {
+        app.send(topic, "key", VALUES.get(offset), longAgo.plusSeconds(10L * offset));
     }
 
     private void awaitExpiry(Map<String, String> oldSettings, Instant timestamp) throws Exception {
