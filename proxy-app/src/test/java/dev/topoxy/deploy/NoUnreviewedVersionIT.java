@@ -13,10 +13,12 @@ import dev.topoxy.testkit.FreePorts;
 import dev.topoxy.testkit.KafkaBroker;
 import dev.topoxy.testkit.KafkaCluster;
 import dev.topoxy.testkit.NativeTopology;
+import dev.topoxy.testkit.ProxyConfigFile;
 import dev.topoxy.testkit.ProxyProcess;
 import dev.topoxy.testkit.SharedBrokers;
 import dev.topoxy.testkit.StreamsApp;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -136,6 +138,29 @@ class NoUnreviewedVersionIT {
                                 .doesNotContain("waits"));
                 assertThat(Stream.of(one, other).map(NoUnreviewedVersionIT::outcome))
                         .containsExactlyInAnyOrder("runs", "rejected");
+            }
+            assertThat(old.failure()).isEmpty();
+        }
+    }
+
+    @Test
+    void a_new_store_gets_each_version_that_runs_so_that_the_next_one_can_be_reviewed() throws IOException {
+        DeployedApplication application = create("new-store");
+        Path store = directory.resolve("store");
+        try (ProxyProcess proxy = application.startProxy(
+                        directory.resolve("topoxy.yaml"), ALLOW_SAFE, ProxyConfigFile.fileStore(store));
+                StreamsApp old = application.start(proxy, NoUnreviewedVersionIT::counting)) {
+            application.awaitDescription(proxy, "KSTREAM-AGGREGATE");
+            try (StreamsApp canary = application.start(proxy, topics -> withStore(topics, "cache"))) {
+                awaitTasks(canary);
+                proxy.stop();
+                Files.move(store, directory.resolve("lost"));
+                proxy.restart();
+
+                try (StreamsApp next = application.startWithoutWaiting(proxy, topics -> withStore(topics, "buffer"))) {
+                    assertThat(awaitFailure(next)).contains("cache");
+                }
+                assertThat(canary.failure()).isEmpty();
             }
             assertThat(old.failure()).isEmpty();
         }

@@ -34,6 +34,7 @@ final class FleetLaws implements SimulatedFleet.Observer {
         NO_VERSION_IS_UNREVIEWED_WHILE_ALL_IS_WELL,
         IN_AN_OUTAGE_ONLY_A_RUNNING_VERSION_JOINS_OTHER_MEMBERS,
         A_HISTORY_HOLDS_EACH_VERSION_ONCE,
+        A_HISTORY_HOLDS_EACH_REVIEWED_VERSION_THAT_RUNS,
         WRITES_END_IN_A_QUIET_GROUP,
         PROXIES_DO_NOT_OVERWRITE_EACH_OTHER_IN_TURN,
         ONE_VERSION_COSTS_A_PLUGIN_ONE_WRITE_FOR_EACH_INSTANCE,
@@ -143,6 +144,16 @@ final class FleetLaws implements SimulatedFleet.Observer {
     private void aHistoryHoldsEachVersionOnce() {
         if (database.kind == PluginKind.BUILT_IN) {
             require(database.versions() == wereStored.size(), Law.A_HISTORY_HOLDS_EACH_VERSION_ONCE);
+        }
+    }
+
+    /** Judges a group that has been quiet for long. The next version would wait for a description that is missing. */
+    void aHistoryHoldsEachReviewedVersionThatRuns() {
+        if (fleet.changes == TopologyChanges.ALLOW_SAFE && database.kind == PluginKind.BUILT_IN) {
+            fleet.runningVersions().stream()
+                    .filter(version -> !database.rejected.contains(version))
+                    .forEach(version ->
+                            require(wereStored.contains(version), Law.A_HISTORY_HOLDS_EACH_REVIEWED_VERSION_THAT_RUNS));
         }
     }
 

@@ -9,6 +9,8 @@ import java.time.Instant;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription;
 
 /** What one proxy has read of a shared built-in store. It sees its own writes at once, and those of others later. */
@@ -59,6 +61,12 @@ final class LaggingHistory implements TopologyHistory {
     @Override
     public Optional<GroupDocument> document(String groupId) {
         return visible().document;
+    }
+
+    @Override
+    public CompletableFuture<Set<String>> digests(String groupId) {
+        return CompletableFuture.completedFuture(
+                document(groupId).map(GroupDocument::digests).orElse(Set.of()));
     }
 
     @Override

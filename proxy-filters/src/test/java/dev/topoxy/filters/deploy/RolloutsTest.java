@@ -100,6 +100,37 @@ class RolloutsTest {
         assertDescribed(V2, 30);
     }
 
+    @Test
+    void a_version_is_stored_although_another_instance_has_joined_before_that() {
+        createFleet(PluginKind.BUILT_IN, TopologyChanges.ALLOW_SAFE);
+        fleet.useGateway();
+        fleet.run(V1);
+        fleet.database.goDown();
+        fleet.run(V2);
+        fleet.run(V1);
+
+        assertThatTheNextVersionJoinsAfterTheOutage();
+    }
+
+    @Test
+    void a_version_is_stored_although_its_proxy_has_restarted_before_that() {
+        startV1(PluginKind.BUILT_IN, TopologyChanges.ALLOW_SAFE);
+        fleet.database.goDown();
+        fleet.run(V2).restartProxy();
+
+        assertThatTheNextVersionJoinsAfterTheOutage();
+    }
+
+    private void assertThatTheNextVersionJoinsAfterTheOutage() {
+        fleet.database.comeBack();
+        fleet.pass(MINUTE);
+
+        fleet.run(SimulatedFleet.VERSIONS.get(2));
+
+        assertThat(fleet.runningVersions()).containsExactlyInAnyOrderElementsOf(SimulatedFleet.VERSIONS);
+        assertThat(fleet.database.versions()).isEqualTo(3);
+    }
+
     @ParameterizedTest
     @MethodSource("allSetups")
     void the_previous_version_starts_in_the_empty_group_right_after_its_canary_was_aborted(

@@ -126,6 +126,7 @@ class SeededFleetTest {
                 endTrouble();
                 if (round == quietRound) {
                     fleet.pass(FleetLaws.SECONDS_UNTIL_WRITES_END + 400);
+                    laws.aHistoryHoldsEachReviewedVersionThatRuns();
                 }
                 Optional<AppVersion> running = keepOneVersion();
                 running.ifPresent(laws::allProxiesDescribeWhatRuns);

@@ -54,6 +54,7 @@ final class GroupPushState {
 
     private final StoredDescription stored;
     private final JoinOrder members = new JoinOrder();
+    private final HistoryGaps gaps = new HistoryGaps();
     private final PushState backoff;
 
     /** When the group's topology started anew with a join through this proxy, if it did; in nanoseconds. */
@@ -108,7 +109,7 @@ final class GroupPushState {
 
     private MemberFacts memberFacts(int member, PushPolicy policy) {
         boolean isVersionKnown = newcomer != null && newcomer.instance.digest().isPresent();
-        return new MemberFacts(isNew(member, policy), isVersionKnown, repairBy(member));
+        return new MemberFacts(isNew(member, policy), isVersionKnown, repairBy(member), canFillGap(member));
     }
 
     private GroupFacts groupFacts(long now) {
@@ -135,6 +136,13 @@ final class GroupPushState {
         return repairer != null && repairer.instance.hasMember(member) && !repairer.instance.isDescriptionRejected()
                 ? repairer.repair
                 : Repair.NOT_NEEDED;
+    }
+
+    private boolean canFillGap(int member) {
+        return gaps.lacksVersionOf(member)
+                && members.instanceOf(member)
+                        .filter(instance -> !instance.isDescriptionRejected())
+                        .isPresent();
     }
 
     private static boolean isOwn(Optional<PushReason> reason) {
@@ -223,6 +231,9 @@ final class GroupPushState {
     /** Records the answer of the store or plugin at a heartbeat. */
     synchronized void onHeartbeat(PushNeed need, PushPolicy policy) {
         stored.onHeartbeat(need, policy);
+        if (stored.status() == Status.MISSING) {
+            gaps.onNothingStored();
+        }
         if (policy.pluginDecides() && need == PushNeed.NEEDED) {
             pluginRequest = PluginRequest.WAITING;
         } else if (!policy.pluginDecides() && need == PushNeed.NOT_NEEDED) {
@@ -249,6 +260,7 @@ final class GroupPushState {
         if (!stored.onRead(read, result, policy)) {
             return;
         }
+        stored.digest().ifPresent(gaps::onStored);
         if (newcomer != null && isStored(newcomer.instance)) {
             newcomer = null;
         }
@@ -270,6 +282,8 @@ final class GroupPushState {
     synchronized void onDescribed(RunningVersions running, PushPolicy policy) {
         Set<String> all = running.byMember().keySet();
         members.onDescribed(all);
+        gaps.onDescribed(running, this::hasMember);
+        stored.digest().ifPresent(gaps::onStored);
         // Members without a tag may run the previous version, which only a history would remember.
         Set<String> untagged = running.unknownMembers();
         compare(members.youngestAmong(policy.keepsHistory() || untagged.isEmpty() ? all : untagged)
@@ -308,6 +322,20 @@ final class GroupPushState {
         mustCompare = false;
     }
 
+    /** Returns whether the caller must read the history, and call {@link #onLookedUp} or {@link #onLookUpFailed}. */
+    synchronized boolean tryLookUp(PushPolicy policy) {
+        // Most groups run one version, which is the stored one. The cheaper read of that digest comes first.
+        return policy.followsVersions() && stored.digest().isPresent() && gaps.tryLookUp();
+    }
+
+    synchronized void onLookedUp(Set<String> digests) {
+        gaps.onLookedUp(digests);
+    }
+
+    synchronized void onLookUpFailed() {
+        gaps.onLookUpFailed();
+    }
+
     /** Records that a push has passed its checks. The caller must pass the result to {@link #onPushEnded}. */
     synchronized Push onPushArrived(int member, String digest, PushPolicy policy, long now) {
         members.instanceOf(member).ifPresent(instance -> instance.describedAs(digest));
@@ -334,6 +362,7 @@ final class GroupPushState {
             isRejected = false;
             repairer = null;
             mustCompare = false;
+            gaps.onStored(push.digest);
             onAnswered(push.member);
             return stored.onWritten(push.digest, policy, now);
         }

@@ -16,6 +16,7 @@ public enum PushReason {
     MISSING("no description is stored"),
     UNREADABLE("the stored description cannot be read"),
     OUTDATED("the stored description may be that of a version that has stopped"),
+    NOT_IN_HISTORY("the history lacks its version, with which new versions must be compared"),
     PLUGIN_REQUEST("the plugin asks for it"),
     /** Only for an instance that waits to join, so {@link #of} never returns it. The description is not stored. */
     REVIEW("the instance waits to join, and its version must be compared with the running one");
@@ -41,8 +42,9 @@ public enum PushReason {
      *
      * @param isNew whether the member's instance is the newest at this proxy, and its version has yet to be stored
      * @param isVersionKnown whether that instance has sent its description before, for example for its review
+     * @param canFillGap whether the member's version is one of the {@link HistoryGaps}, and has not been rejected
      */
-    record MemberFacts(boolean isNew, boolean isVersionKnown, Repair repair) {}
+    record MemberFacts(boolean isNew, boolean isVersionKnown, Repair repair, boolean canFillGap) {}
 
     /**
      * What a proxy knows of the member's group.
@@ -85,6 +87,9 @@ public enum PushReason {
             }
             if (member.repair == Repair.NEEDED || (member.repair == Repair.SUSPECTED && group.mayReplaceOnSuspicion)) {
                 return Optional.of(OUTDATED);
+            }
+            if (member.canFillGap) {
+                return Optional.of(NOT_IN_HISTORY);
             }
         }
         return group.pluginAsks && !group.isRejected ? Optional.of(PLUGIN_REQUEST) : Optional.empty();

@@ -9,6 +9,7 @@ import dev.topoxy.filters.description.plugin.TopologyDescriptionService;
 import dev.topoxy.filters.description.push.StoredDescription.Content;
 import dev.topoxy.filters.description.push.StoredDescription.Read;
 import dev.topoxy.filters.description.push.StoredDescription.Status;
+import dev.topoxy.filters.description.store.TopologyHistory;
 import dev.topoxy.filters.group.Instance;
 import dev.topoxy.filters.group.RunningVersions;
 import dev.topoxy.filters.group.StreamsGroups;
@@ -193,11 +194,26 @@ public final class PushRequests {
         return heartbeat.describeGroup.get().handle((described, failure) -> {
             if (failure == null) {
                 described(topology, memberId, described);
+                findGaps(topology.groupId(), group, policy);
             } else {
                 change(topology, each -> each.onNotDescribed(memberId.hashCode(), false));
             }
             return null;
         });
+    }
+
+    /** Looks for the versions of this proxy's members in the history, if that is due. Does not wait for the store. */
+    private void findGaps(String groupId, GroupPushState group, PushPolicy policy) {
+        Optional<TopologyHistory> history = service.history();
+        if (history.isPresent() && group.tryLookUp(policy)) {
+            CompletableFuture<?> unused = history.get().digests(groupId).whenComplete((digests, failure) -> {
+                if (failure == null) {
+                    group.onLookedUp(digests);
+                } else {
+                    group.onLookUpFailed();
+                }
+            });
+        }
     }
 
     private CompletableFuture<Content> read(AuthorizableRequestContext client, TopologyVersion topology) {

@@ -7,6 +7,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
 
@@ -77,6 +79,14 @@ public record GroupDocument(
             all.add(at++, version);
         }
         return all;
+    }
+
+    /** Returns the digests of the descriptions that members have pushed. */
+    public Set<String> digests() {
+        return versions.stream()
+                .filter(version -> !version.isPlaceholder())
+                .map(DescriptionVersion::digest)
+                .collect(Collectors.toSet());
     }
 
     boolean isEmpty() {

@@ -15,6 +15,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -590,6 +591,13 @@ public abstract class HistoryStore implements TopologyHistory, Configurable, Aut
                 .copy()
                 .orTimeout(DOCUMENT_TIMEOUT_SECONDS, TimeUnit.SECONDS)
                 .join();
+    }
+
+    @Override
+    public final CompletableFuture<Set<String>> digests(String groupId) {
+        return CompletableFuture.completedFuture(groupId)
+                .thenComposeAsync(id -> inTurn(id, id, () -> read(id, ALL_VERSIONS)), sweeps)
+                .thenApply(document -> document.map(GroupDocument::digests).orElse(Set.of()));
     }
 
     @Override

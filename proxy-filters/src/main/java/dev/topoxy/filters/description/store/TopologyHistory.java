@@ -5,6 +5,8 @@ import java.util.Collection;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription;
 
@@ -107,6 +109,14 @@ public interface TopologyHistory {
      * @throws java.util.concurrent.CompletionException if the descriptions cannot be read
      */
     Optional<GroupDocument> document(String groupId);
+
+    /**
+     * Returns the digests of the descriptions that a group's members have pushed. The future fails unless the store
+     * {@link #keepsEarlierVersions}. Does not block.
+     */
+    default CompletableFuture<Set<String>> digests(String groupId) {
+        return CompletableFuture.failedFuture(new UnsupportedOperationException());
+    }
 
     /**
      * Adds a version to {@link GroupDocument#rejected} in the background. Does nothing if the group has no description,
