@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
-/** The keyboard focus, and all views in both themes on small and large screens. */
+/** The keyboard focus, and all views, live and stale, in both themes on small and large screens. */
 abstract class AccessibilityCases extends PageCases {
 
     AccessibilityCases(Browser browser, RunningShop shop) {
@@ -93,15 +93,23 @@ abstract class AccessibilityCases extends PageCases {
     }
 
     private void check(String view, int width, boolean dark, boolean accessibility) throws IOException {
-        browser.screenshot(PICTURES.resolve(view + "-" + width + (dark ? "-dark" : "-light") + ".png"));
+        String name = view + "-" + width + (dark ? "-dark" : "-light");
+        browser.screenshot(PICTURES.resolve(name + ".png"));
         assertThat(browser.evaluate("document.documentElement.scrollWidth").intValue())
                 .as("width of %s", view)
                 .isLessThanOrEqualTo(width);
         if (accessibility) {
-            JsonNode violations = browser.evaluate("axe.run({resultTypes: ['violations']})"
-                    + ".then(result => result.violations.map(each =>"
-                    + " each.id + ': ' + each.nodes.map(node => node.html).join(' | ')))");
-            assertThat(violations).as("%s at %d px", view, width).isEmpty();
+            assertThat(violations()).as("%s at %d px", view, width).isEmpty();
+            browser.evaluate("document.body.classList.add('is-stale')");
+            browser.screenshot(PICTURES.resolve(name + "-stale.png"));
+            assertThat(violations()).as("stale %s at %d px", view, width).isEmpty();
+            browser.evaluate("document.body.classList.remove('is-stale')");
         }
+    }
+
+    private JsonNode violations() {
+        return browser.evaluate("axe.run({resultTypes: ['violations']})"
+                + ".then(result => result.violations.map(each =>"
+                + " each.id + ': ' + each.nodes.map(node => node.html).join(' | ')))");
     }
 }
