@@ -263,6 +263,18 @@ class TopicUsersApiTest extends AbstractApiTest {
     }
 
     @Test
+    void a_former_topic_of_the_user_that_only_ends_like_a_repartition_topic_is_not_left_over() throws Exception {
+        StreamsBuilder builder = new StreamsBuilder();
+        builder.stream("orders").to("orders-repartition");
+        builder.stream("orders-repartition").to("totals");
+        push("shop", new Uuid(1, 1), Described.pushed(builder.build().describe()));
+
+        push("shop", new Uuid(1, 2), Described.small("orders", "p", "counts", "totals"));
+
+        assertThat(roles("orders-repartition")).containsExactly("former_output");
+    }
+
+    @Test
     void a_rollback_makes_a_former_output_an_output_again() throws Exception {
         push("shop", new Uuid(1, 1), Described.small("orders", "p", "counts", "old-out"));
         push("shop", new Uuid(1, 2), Described.small("orders", "p", "counts", "new-out"));

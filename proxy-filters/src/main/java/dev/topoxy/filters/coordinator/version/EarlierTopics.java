@@ -37,7 +37,7 @@ public record EarlierTopics(Set<String> sinks, Set<String> seenOutputs, Set<Stri
         }
 
         void add(StreamsGroupTopologyDescription description) {
-            InternalTopics repartitions = InternalTopics.of(description);
+            InternalTopics repartitions = InternalTopics.of(group, description);
             sinks.addAll(repartitions.excludeFrom(TopologyNames.sinkTopics(description.subtopologies())));
             internal.addAll(repartitions.all());
             TopologyNames.stores(description.subtopologies())

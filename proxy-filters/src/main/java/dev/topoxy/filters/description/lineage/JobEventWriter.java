@@ -76,7 +76,7 @@ final class JobEventWriter {
 
     private void writeEvent(JsonGenerator json, QueuedDescription stored, StreamsGroupTopologyDescription description)
             throws IOException {
-        InternalTopics internal = InternalTopics.of(description);
+        InternalTopics internal = InternalTopics.of(stored.groupId(), description);
         json.writeStartObject();
         json.writeStringField(
                 "eventTime", stored.time().truncatedTo(ChronoUnit.MILLIS).toString());

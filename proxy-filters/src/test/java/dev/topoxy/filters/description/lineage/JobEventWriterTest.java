@@ -147,6 +147,14 @@ class JobEventWriterTest {
     }
 
     @Test
+    void a_topic_of_the_user_that_only_ends_like_a_repartition_topic_is_a_dataset() throws Exception {
+        JsonNode event = MAPPER.readTree(event("billing", SHOP));
+
+        assertThat(event.path("inputs").findValuesAsText("name")).contains("shop-by-product-repartition");
+        assertThat(event.path("outputs").findValuesAsText("name")).contains("shop-by-product-repartition");
+    }
+
+    @Test
     void nodes_with_unknown_topics_are_listed() throws Exception {
         JsonNode facet = MAPPER.readTree(event("shop", SHOP)).at("/job/facets/topoxy_topology");
 
