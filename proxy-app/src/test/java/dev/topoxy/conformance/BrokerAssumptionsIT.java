@@ -272,7 +272,10 @@ class BrokerAssumptionsIT {
     /** Sends a heartbeat of the first member with any epoch. */
     private StreamsGroupHeartbeatResponseData report(int epoch, List<Integer> partitions) throws IOException {
         TaskIds tasks = new TaskIds().setSubtopologyId("0").setPartitions(partitions);
-        return send(Requests.heartbeat(group, "first", epoch)
+        return send(new StreamsGroupHeartbeatRequestData()
+                .setGroupId(group)
+                .setMemberId("first")
+                .setMemberEpoch(epoch)
                 .setActiveTasks(partitions.isEmpty() ? List.of() : List.of(tasks))
                 .setStandbyTasks(List.of())
                 .setWarmupTasks(List.of()));

@@ -1,6 +1,5 @@
 package dev.topoxy.docs;
 
-import dev.topoxy.testkit.Workspace;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -22,7 +21,7 @@ import java.util.stream.Stream;
  */
 public record Example(String document, String language, String text, String output) {
 
-    static final Path ROOT = Workspace.module().resolve("..").normalize();
+    static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
 
     private static final Pattern BLOCK = Pattern.compile("(?ms)^ *```(\\w*)\n(.*?)^ *```");
 

@@ -6,7 +6,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.topoxy.monitor.judge.diagnosis.Problem.Kind;
 import dev.topoxy.monitor.judge.diagnosis.Problem.Severity;
-import dev.topoxy.testkit.Workspace;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -28,7 +27,7 @@ class MonitoringTest {
 
     private static final Path MONITORING = Example.ROOT.resolve("docs/monitoring");
     private static final Path TESTS =
-            Workspace.module().resolve("src/test/resources/dev/topoxy/docs/monitoring-test.yaml");
+            Example.ROOT.resolve("proxy-app/src/test/resources/dev/topoxy/docs/monitoring-test.yaml");
     private static final ObjectMapper JSON = new ObjectMapper();
 
     private Shell shell;

@@ -19,9 +19,9 @@ import dev.topoxy.app.startup.ConfigSummary;
 import dev.topoxy.core.sasl.LoginSettings;
 import dev.topoxy.core.sasl.SaslSettings;
 import dev.topoxy.filters.client.KafkaAccess;
+import dev.topoxy.filters.testkit.PluginJar;
 import dev.topoxy.testkit.FreePorts;
 import dev.topoxy.testkit.SelfSigned;
-import dev.topoxy.testkit.TestPluginJar;
 import java.io.OutputStream;
 import java.io.StringReader;
 import java.net.InetAddress;
@@ -474,18 +474,21 @@ class ClientPropertiesTest {
 
     @Test
     void topoxys_own_clients_log_in_with_a_class_from_the_directory_of_plugins(@TempDir Path home) throws Exception {
-        String handler = "dev.topoxy.testplugin.SignedUrlLogin";
-        TestPluginJar.built(
-                handler,
-                Files.createDirectory(home.resolve("plugins")).resolve("login.jar"),
-                System.getProperty("java.class.path"));
+        String handler = "com.example.TokenLogin";
+        PluginJar.in(home)
+                .with(handler, """
+                    package com.example;
+                    import org.apache.kafka.common.security.oauthbearer.internals.unsecured.*;
+                    public class TokenLogin extends OAuthBearerUnsecuredLoginCallbackHandler {}
+                    """)
+                .writeTo(Files.createDirectory(home.resolve("plugins")).resolve("login.jar"));
         KafkaAccess access = new ConfigLoader(home, Map.of())
                 .fromText("test", """
                     clusters:
                       - bootstrap.servers: SASL_SSL://127.0.0.1:%d
                         upstream:
                           sasl.mechanism: OAUTHBEARER
-                          sasl.jaas.config: org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginModule required user="me";
+                          sasl.jaas.config: org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginModule required unsecuredLoginStringClaim_sub="me";
                           sasl.login.callback.handler.class: %s
                     """.formatted(FreePorts.consecutive(1), handler))
                 .clusters()
