@@ -2,9 +2,9 @@ package dev.topoxy.app;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.topoxy.docs.ExampleKind;
+import dev.topoxy.app.docs.ExampleKind;
+import dev.topoxy.app.testkit.SelfSigned;
 import dev.topoxy.plugin.TopologyDescriptionStore;
-import dev.topoxy.testkit.SelfSigned;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;

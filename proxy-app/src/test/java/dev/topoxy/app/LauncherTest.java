@@ -3,7 +3,7 @@ package dev.topoxy.app;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.topoxy.testkit.SearchPath;
+import dev.topoxy.app.testkit.SearchPath;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

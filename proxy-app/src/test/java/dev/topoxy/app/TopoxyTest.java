@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.topoxy.app.config.ProxyConfig;
 import dev.topoxy.app.startup.RunningProxy;
+import dev.topoxy.app.testkit.FreePorts;
+import dev.topoxy.app.testkit.SelfSigned;
 import dev.topoxy.filters.testkit.PluginJar;
-import dev.topoxy.testkit.FreePorts;
-import dev.topoxy.testkit.SelfSigned;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;

@@ -1,6 +1,6 @@
 package dev.topoxy.app.api;
 
-import static dev.topoxy.store.RequestContexts.ANONYMOUS_PUSH;
+import static dev.topoxy.app.testkit.RequestContexts.ANONYMOUS_PUSH;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -8,10 +8,11 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.topoxy.app.config.Heap;
 import dev.topoxy.app.config.admin.AdminAccess;
 import dev.topoxy.app.config.admin.AdminConfig;
-import dev.topoxy.app.drawing.Described;
 import dev.topoxy.app.http.AdminPorts;
 import dev.topoxy.app.http.AdminServer;
 import dev.topoxy.app.http.Route;
+import dev.topoxy.app.testkit.Described;
+import dev.topoxy.app.testkit.FreePorts;
 import dev.topoxy.core.address.HostPort;
 import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.core.limit.Throttle;
@@ -30,7 +31,6 @@ import dev.topoxy.monitor.observe.group.GroupRegistry;
 import dev.topoxy.monitor.observe.telemetry.LiveMetrics;
 import dev.topoxy.monitor.testkit.Clocks;
 import dev.topoxy.monitor.testkit.ReportedMetrics;
-import dev.topoxy.testkit.FreePorts;
 import java.io.IOException;
 import java.net.URI;
 import java.net.URLEncoder;

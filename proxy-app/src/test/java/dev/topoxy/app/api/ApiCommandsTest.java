@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.topoxy.app.cli.Command;
 import dev.topoxy.app.cli.CommandException;
-import dev.topoxy.app.drawing.Described;
+import dev.topoxy.app.testkit.Described;
 import dev.topoxy.filters.topology.TopologyVersion;
 import java.io.PrintWriter;
 import java.io.StringWriter;

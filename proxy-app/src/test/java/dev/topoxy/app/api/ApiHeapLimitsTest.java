@@ -3,7 +3,7 @@ package dev.topoxy.app.api;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.topoxy.app.drawing.Described;
+import dev.topoxy.app.testkit.Described;
 import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -3,8 +3,8 @@ package dev.topoxy.app.api;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.topoxy.app.drawing.Described;
 import dev.topoxy.app.http.AdminServer;
+import dev.topoxy.app.testkit.Described;
 import dev.topoxy.filters.description.store.TopologyHistory;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;

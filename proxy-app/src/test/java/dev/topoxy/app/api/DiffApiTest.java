@@ -1,12 +1,12 @@
 package dev.topoxy.app.api;
 
-import static dev.topoxy.store.RequestContexts.ANONYMOUS_PUSH;
+import static dev.topoxy.app.testkit.RequestContexts.ANONYMOUS_PUSH;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.topoxy.app.drawing.Described;
+import dev.topoxy.app.testkit.Described;
 import dev.topoxy.filters.deploy.Deployment;
 import dev.topoxy.filters.deploy.WaitReason;
 import dev.topoxy.filters.description.store.DescriptionVersion;

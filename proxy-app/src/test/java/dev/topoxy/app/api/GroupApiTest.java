@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.topoxy.app.drawing.Described;
 import dev.topoxy.app.http.AdminServer;
+import dev.topoxy.app.testkit.Described;
 import dev.topoxy.core.filter.Client;
 import dev.topoxy.core.log.ConnectionId;
 import dev.topoxy.filters.deploy.TopologyChanges;

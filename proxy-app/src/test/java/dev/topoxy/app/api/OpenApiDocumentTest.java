@@ -2,7 +2,7 @@ package dev.topoxy.app.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.topoxy.app.drawing.Described;
+import dev.topoxy.app.testkit.Described;
 import dev.topoxy.filters.coordinator.version.Publication;
 import dev.topoxy.filters.coordinator.version.Withdrawal;
 import dev.topoxy.filters.topology.TopologyVersion;

@@ -11,7 +11,7 @@ import dev.topoxy.app.cli.CommandException;
 import dev.topoxy.app.config.admin.AdminAccess;
 import dev.topoxy.app.config.admin.AdminAccess.Publish;
 import dev.topoxy.app.config.admin.AdminConfig;
-import dev.topoxy.app.drawing.Described;
+import dev.topoxy.app.testkit.Described;
 import dev.topoxy.filters.coordinator.version.TopologySummaryCache;
 import dev.topoxy.filters.deploy.TopologyChanges;
 import dev.topoxy.filters.description.store.DescriptionVersion;

@@ -3,8 +3,8 @@ package dev.topoxy.app.api;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.topoxy.app.drawing.Described;
 import dev.topoxy.app.drawing.SvgImage;
+import dev.topoxy.app.testkit.Described;
 import java.net.http.HttpResponse;
 import java.util.List;
 import org.apache.kafka.common.Uuid;

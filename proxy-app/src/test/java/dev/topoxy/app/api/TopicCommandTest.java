@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.topoxy.app.cli.Command;
 import dev.topoxy.app.cli.CommandException;
-import dev.topoxy.app.drawing.Described;
+import dev.topoxy.app.testkit.Described;
 import dev.topoxy.monitor.report.command.TopicReport;
 import java.util.ArrayList;
 import java.util.List;

@@ -5,12 +5,12 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import dev.topoxy.app.api.RiskEntry;
 import dev.topoxy.app.json.JsonRecords;
+import dev.topoxy.app.testkit.FreePorts;
 import dev.topoxy.monitor.judge.risk.Risk;
 import dev.topoxy.monitor.judge.risk.RiskReport;
 import dev.topoxy.monitor.judge.risk.UncheckedRisks;
 import dev.topoxy.monitor.model.application.Application;
 import dev.topoxy.monitor.report.command.ClusterAudit;
-import dev.topoxy.testkit.FreePorts;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;

@@ -1,7 +1,7 @@
 package dev.topoxy.app.cli;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.topoxy.docs.GeneratedPart;
+import dev.topoxy.app.docs.GeneratedPart;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

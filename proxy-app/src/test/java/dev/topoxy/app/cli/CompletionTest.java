@@ -2,7 +2,7 @@ package dev.topoxy.app.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.topoxy.testkit.SearchPath;
+import dev.topoxy.app.testkit.SearchPath;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import dev.topoxy.app.config.ConfigLoader;
 import dev.topoxy.app.config.cluster.ClusterConfig;
+import dev.topoxy.app.testkit.FreePorts;
 import dev.topoxy.core.address.HostPort;
 import dev.topoxy.filters.client.KafkaAccess;
 import dev.topoxy.monitor.share.fleet.Mode;
-import dev.topoxy.testkit.FreePorts;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;

@@ -3,9 +3,9 @@ package dev.topoxy.app.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.topoxy.app.testkit.FreePorts;
+import dev.topoxy.app.testkit.SelfSigned;
 import dev.topoxy.core.wire.Messages;
-import dev.topoxy.testkit.FreePorts;
-import dev.topoxy.testkit.SelfSigned;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.UnpooledByteBufAllocator;

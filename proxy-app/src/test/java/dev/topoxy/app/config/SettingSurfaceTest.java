@@ -2,10 +2,10 @@ package dev.topoxy.app.config;
 
 import dev.topoxy.app.config.schema.ConfigKey;
 import dev.topoxy.app.config.schema.Section;
+import dev.topoxy.app.surface.Surface;
 import dev.topoxy.filters.client.KafkaAccess;
 import dev.topoxy.filters.description.store.BuiltInStores;
 import dev.topoxy.filters.description.store.StoreConfigKeys;
-import dev.topoxy.surface.Surface;
 import java.io.IOException;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;

@@ -2,6 +2,7 @@ package dev.topoxy.app.drawing;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.topoxy.app.testkit.Described;
 import dev.topoxy.filters.testkit.Topologies;
 import java.io.PrintWriter;
 import java.io.StringWriter;

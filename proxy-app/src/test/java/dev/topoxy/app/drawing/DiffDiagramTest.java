@@ -6,6 +6,7 @@ import dev.topoxy.app.drawing.Diagram.Kind;
 import dev.topoxy.app.drawing.Diagram.Line;
 import dev.topoxy.app.drawing.Diagram.Mark;
 import dev.topoxy.app.drawing.Diagram.Shape;
+import dev.topoxy.app.testkit.Described;
 import dev.topoxy.filters.topology.diff.TopologyDiff;
 import java.util.List;
 import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription;

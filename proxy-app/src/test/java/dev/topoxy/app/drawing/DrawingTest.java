@@ -9,6 +9,7 @@ import dev.topoxy.app.drawing.Drawing.Edge;
 import dev.topoxy.app.drawing.Drawing.Frame;
 import dev.topoxy.app.drawing.Drawing.Shape;
 import dev.topoxy.app.drawing.Drawing.Step;
+import dev.topoxy.app.testkit.Described;
 import dev.topoxy.filters.testkit.RandomTopology;
 import dev.topoxy.filters.testkit.Topologies;
 import dev.topoxy.monitor.report.alert.ChatText;

@@ -2,6 +2,7 @@ package dev.topoxy.app.drawing;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.topoxy.app.testkit.Described;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.topoxy.app.config.ConfigLoader;
 import dev.topoxy.app.config.admin.AdminConfig;
+import dev.topoxy.app.testkit.FreePorts;
 import dev.topoxy.core.address.HostPort;
 import dev.topoxy.core.limit.HeapShare;
-import dev.topoxy.testkit.FreePorts;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;

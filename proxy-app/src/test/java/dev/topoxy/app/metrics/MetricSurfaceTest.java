@@ -1,6 +1,7 @@
 package dev.topoxy.app.metrics;
 
 import dev.topoxy.app.config.Heap;
+import dev.topoxy.app.surface.Surface;
 import dev.topoxy.core.address.BrokerProblem;
 import dev.topoxy.core.event.CloseReason;
 import dev.topoxy.core.event.PauseReason;
@@ -11,7 +12,6 @@ import dev.topoxy.filters.deploy.WaitReason;
 import dev.topoxy.filters.description.plugin.PluginOperation;
 import dev.topoxy.monitor.judge.diagnosis.Problem;
 import dev.topoxy.monitor.observe.telemetry.DropReason;
-import dev.topoxy.surface.Surface;
 import java.io.IOException;
 import java.util.List;
 import java.util.Locale;

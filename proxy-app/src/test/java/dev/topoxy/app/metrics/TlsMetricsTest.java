@@ -2,6 +2,7 @@ package dev.topoxy.app.metrics;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.topoxy.app.testkit.SelfSigned;
 import dev.topoxy.core.tls.ClientAuthentication;
 import dev.topoxy.core.tls.KeySource;
 import dev.topoxy.core.tls.Secret;
@@ -9,7 +10,6 @@ import dev.topoxy.core.tls.ServerTls;
 import dev.topoxy.core.tls.ServerTlsSettings;
 import dev.topoxy.core.tls.TlsReloader;
 import dev.topoxy.core.tls.TlsSettings;
-import dev.topoxy.testkit.SelfSigned;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;

@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 
 import dev.topoxy.app.config.ConfigLoader;
 import dev.topoxy.app.config.ProxyConfig;
+import dev.topoxy.app.testkit.FreePorts;
 import dev.topoxy.core.address.HostPort;
-import dev.topoxy.testkit.FreePorts;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;

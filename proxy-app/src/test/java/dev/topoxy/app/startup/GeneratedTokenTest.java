@@ -8,7 +8,7 @@ import dev.topoxy.app.cli.Command;
 import dev.topoxy.app.cli.CommandException;
 import dev.topoxy.app.config.ConfigLoader;
 import dev.topoxy.app.startup.ProcessSignals.Request;
-import dev.topoxy.testkit.FreePorts;
+import dev.topoxy.app.testkit.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -3,7 +3,7 @@ package dev.topoxy.app.startup;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.topoxy.testkit.Jdks;
+import dev.topoxy.app.testkit.Jdks;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;

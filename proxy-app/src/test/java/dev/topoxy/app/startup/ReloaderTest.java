@@ -10,7 +10,7 @@ import dev.topoxy.app.config.ConfigLoader;
 import dev.topoxy.app.config.ProxyConfig;
 import dev.topoxy.app.config.admin.AdminAccess;
 import dev.topoxy.app.config.admin.AdminAccess.Token;
-import dev.topoxy.testkit.SelfSigned;
+import dev.topoxy.app.testkit.SelfSigned;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.topoxy.app.config.ConfigLoader;
 import dev.topoxy.app.startup.ProcessSignals.Request;
-import dev.topoxy.testkit.FreePorts;
+import dev.topoxy.app.testkit.FreePorts;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.UncheckedIOException;

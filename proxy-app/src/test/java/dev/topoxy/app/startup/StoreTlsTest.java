@@ -2,10 +2,10 @@ package dev.topoxy.app.startup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.topoxy.app.testkit.SelfSigned;
 import dev.topoxy.core.server.BrokerTlsOwners;
 import dev.topoxy.filters.client.KafkaAccess;
 import dev.topoxy.filters.description.store.kafka.KafkaTopologyStore;
-import dev.topoxy.testkit.SelfSigned;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,6 +1,6 @@
 package dev.topoxy.app.startup;
 
-import dev.topoxy.testkit.Acceptor;
+import dev.topoxy.app.testkit.Acceptor;
 import java.io.Closeable;
 import java.io.DataInputStream;
 import java.io.IOException;

@@ -1,2 +1,0 @@
-/** Microbenchmarks of the relay and the filters. Run them with {@code scripts/jmh}. */
-package dev.topoxy.jmh;

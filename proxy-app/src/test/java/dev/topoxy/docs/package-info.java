@@ -1,5 +1,0 @@
-/** Runs the commands and configurations in the user documentation with real tools. */
-@NullMarked
-package dev.topoxy.docs;
-
-import org.jspecify.annotations.NullMarked;

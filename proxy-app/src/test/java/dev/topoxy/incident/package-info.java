@@ -1,5 +1,0 @@
-/** Incidents with real applications, and the diagnosis that Topoxy must show for each. */
-@NullMarked
-package dev.topoxy.incident;
-
-import org.jspecify.annotations.NullMarked;

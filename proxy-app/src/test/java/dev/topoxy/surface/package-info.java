@@ -1,5 +1,0 @@
-/** Compares what a build offers to programs with the lists in {@code docs/surface}. */
-@NullMarked
-package dev.topoxy.surface;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** The demo: a broker, the proxy and Streams applications. */
-@NullMarked
-package dev.topoxy.demo;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Takes the pictures of the web page for the documentation. Run it with {@code scripts/screenshots}. */
-@NullMarked
-package dev.topoxy.screenshots;
-
-import org.jspecify.annotations.NullMarked;

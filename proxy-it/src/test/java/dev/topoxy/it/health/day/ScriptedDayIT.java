@@ -1,0 +1,263 @@
+package dev.topoxy.it.health.day;
+
+import static dev.topoxy.it.health.day.View.Role.GATEWAY;
+import static dev.topoxy.it.health.day.View.Role.LONE_GATEWAY;
+import static dev.topoxy.it.health.day.View.Role.VIEWER;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.topoxy.it.health.day.Day.Story;
+import dev.topoxy.it.health.day.Facts.Event;
+import dev.topoxy.testkit.process.ChildJvm;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * A day in seven minutes. Its stories run side by side at a gateway with a viewer, and at a gateway without a store. Each
+ * gateway has a bystander. Then the broker dies. {@code -Dtopoxy.day=crash|outage} plays only the stories that match.
+ */
+@Tag("long")
+class ScriptedDayIT {
+
+    private static final Pattern SELECTED = Pattern.compile(System.getProperty("topoxy.day", ""));
+
+    /** The time to know a state that needs no evidence to build up, also after a restart of Topoxy. */
+    private static final Duration MINUTE = Duration.ofMinutes(1);
+
+    /** The time to report a problem, or to end it. */
+    private static final Duration TWO_MINUTES = Duration.ofMinutes(2);
+
+    /**
+     * The time to end the problem for an error of an old instance. By docs/durations.md, it clears after 90 s, and the problem
+     * ends 10 s later. Then come a diagnosis, the summary for the viewer, and the test's own request.
+     */
+    private static final Duration TAKEOVER = Duration.ofSeconds(90 + 10 + 40);
+
+    /** Too short for members to fall silent, and long enough for the lag to change. */
+    private static final Duration PAUSE = Duration.ofSeconds(12);
+
+    @TempDir
+    Path directory;
+
+    private final Day day = new Day();
+
+    @AfterEach
+    void end() throws InterruptedException {
+        day.end();
+    }
+
+    @Test
+    void every_answer_is_true_or_says_that_it_is_unknown_and_the_truth_becomes_known() throws Exception {
+        day.begin(directory);
+        day.sideBySide(List.of(this::atFleet, story("lone", this::atLoneGateway)));
+        story("outage", this::brokerDies).play();
+        day.feed().close();
+        day.expect("The input has ended", day.applications(), MINUTE, List.of(Claim.exactLag(day.offsets())));
+
+        List<String> mismatches = day.mismatches(SELECTED.pattern().isEmpty());
+        assertThat(mismatches)
+                .withFailMessage(() -> String.join("\n", mismatches))
+                .isEmpty();
+    }
+
+    private static Story story(String name, Story story) {
+        return SELECTED.matcher(name).find() ? story : () -> {};
+    }
+
+    private void expect(Facts application, String step, Duration within) throws InterruptedException {
+        day.expect(application.name() + " " + step, List.of(application), within, Claim.EVERYTHING);
+    }
+
+    private Instances start(String name, View.Role gateway) {
+        Instances application = day.add(name, gateway);
+        application.deploy(Pipeline.FIRST);
+        return application;
+    }
+
+    private void atFleet() throws Exception {
+        Facts bystander = start("bystander", GATEWAY).facts();
+        day.sideBySide(List.of(
+                () -> expect(bystander, "has started", MINUTE),
+                story("deployments", this::deploymentsAndRollbacks),
+                story("switch", this::protocolSwitch),
+                story("slow", this::slowVersion),
+                story("rejected", this::rejectedWrites),
+                story("crash", this::crash)));
+        day.expect("Nothing has happened to the bystander", List.of(bystander), MINUTE, List.of(Claim.STEADY_RATES));
+        story("restart", this::fleetRestarts).play();
+    }
+
+    private void deploymentsAndRollbacks() throws InterruptedException {
+        Instances orders = start("orders", GATEWAY);
+        expect(orders.facts(), "has started", MINUTE);
+
+        orders.deploy(Pipeline.AUDITED);
+        expect(orders.facts(), "has a new store and a new output", MINUTE);
+
+        orders.deploy(Pipeline.FIRST);
+        expect(orders.facts(), "was rolled back", MINUTE);
+
+        orders.deploy(Pipeline.CACHED);
+        day.expect("orders has a third version", List.of(orders.facts()), MINUTE, List.of(Claim.VERSIONS));
+
+        orders.deploy(Pipeline.FIRST);
+        day.expect("orders was rolled back again", List.of(orders.facts()), MINUTE, List.of(Claim.VERSIONS));
+
+        Period refusal = orders.facts().begin(Trouble.REFUSED_VERSION);
+        orders.deployInVain(Pipeline.AUDITED);
+        day.expect(
+                "orders was refused a version whose store has missed records",
+                List.of(orders.facts()),
+                MINUTE,
+                List.of(Claim.STATUS));
+
+        refusal.end();
+        orders.deploy(Pipeline.CACHED);
+        expect(orders.facts(), "has its third version again", MINUTE);
+    }
+
+    private void protocolSwitch() throws InterruptedException {
+        Instances payments = day.add("payments", GATEWAY);
+        payments.deployClassic(Pipeline.FIRST);
+        expect(payments.facts(), "has started with the classic protocol", TWO_MINUTES);
+
+        Period pause = payments.facts().begin(Trouble.PROTOCOL_SWITCH);
+        payments.deploy(Pipeline.FIRST);
+        pause.end();
+        expect(payments.facts(), "has switched to the streams protocol", TWO_MINUTES);
+
+        // Not at orders, because a second refusal within two minutes is reported for two minutes longer.
+        Period refusal = payments.facts().begin(Trouble.REFUSED_VERSION);
+        payments.deployInVain(Pipeline.RENAMED_STORE);
+        expect(payments.facts(), "was refused a version that loses its state", MINUTE);
+
+        refusal.end();
+        payments.deploy(Pipeline.AUDITED);
+        expect(payments.facts(), "has a version that keeps its state", MINUTE);
+    }
+
+    private void slowVersion() throws InterruptedException {
+        badVersion("search", Trouble.SLOW_VERSION, Pipeline.SLOW, Pipeline.CACHED, TWO_MINUTES);
+    }
+
+    private void rejectedWrites() throws InterruptedException {
+        badVersion("exports", Trouble.REJECTED_WRITES, Pipeline.OVERSIZED, Pipeline.FIRST, TAKEOVER);
+    }
+
+    private void badVersion(String name, Trouble trouble, Pipeline bad, Pipeline good, Duration recovery)
+            throws InterruptedException {
+        Instances application = start(name, GATEWAY);
+        day.expect(name + " has started", List.of(application.facts()), MINUTE, List.of(Claim.VERSIONS));
+
+        Period period = application.facts().begin(trouble);
+        application.deploy(bad);
+        expect(application.facts(), "runs the version " + bad, TWO_MINUTES);
+
+        period.end();
+        application.deploy(good);
+        expect(application.facts(), "runs the version " + good, recovery);
+    }
+
+    private void crash() throws InterruptedException {
+        Instances invoices = day.add("invoices", GATEWAY);
+        ChildJvm process = invoices.startProcess(directory.resolve("state"));
+        expect(invoices.facts(), "has started", MINUTE);
+
+        invoices.kill(process);
+        expect(invoices.facts(), "was killed", TWO_MINUTES);
+    }
+
+    private void fleetRestarts() throws InterruptedException {
+        View viewer = day.view(VIEWER);
+        viewer.process().stop();
+        restart(day.view(GATEWAY));
+        viewer.restart();
+        List<Facts> all = day.shownBy(viewer);
+        day.sideBySide(List.of(
+                () -> day.expect("The charts begin again", all, MINUTE, List.of(Claim.CHART)),
+                () -> day.expect("The gateway and the viewer have restarted", all, MINUTE, Claim.EVERYTHING)));
+    }
+
+    private void restart(View gateway) {
+        Period away = new Period();
+        gateway.restart();
+        away.end();
+        day.shownBy(gateway).forEach(each -> each.note(Trouble.PROXY_RESTART, away));
+        if (away.from().plus(Instances.SESSION_TIMEOUT.dividedBy(2)).isBefore(away.until())) {
+            day.shownBy(gateway).forEach(each -> each.note(Trouble.OUTAGE, away));
+        }
+    }
+
+    private void pause(View gateway) throws InterruptedException {
+        Period paused = new Period();
+        gateway.process().jvm().suspend();
+        try {
+            Thread.sleep(PAUSE.toMillis());
+        } finally {
+            paused.end();
+            gateway.process().jvm().resume();
+        }
+        day.shownBy(gateway).forEach(each -> each.note(Trouble.PROXY_PAUSE, paused));
+    }
+
+    /**
+     * An application crashes, and a group loses the consumer of one of its topics. The proxy is paused before it knows
+     * either. Later it restarts, and forgets both.
+     */
+    private void atLoneGateway() throws InterruptedException {
+        View gateway = day.view(LONE_GATEWAY);
+        String bootstrap = gateway.process().bootstrap();
+        Facts listeners = day.add("listeners", List.of("in.mails", "in.letters"), LONE_GATEWAY);
+        Period joining = new Period();
+        listeners.note(new Event("joined", "joined", true, joining));
+        day.closedAtEnd(new Listener(listeners, bootstrap, "in.mails"));
+        Listener letters = day.closedAtEnd(new Listener(listeners, bootstrap, "in.letters"));
+        Instances reports = start("reports", LONE_GATEWAY);
+        Facts bystander = start("neighbor", LONE_GATEWAY).facts();
+        day.expect("The lone gateway has its clients", day.shownBy(gateway), MINUTE, Claim.EVERYTHING);
+        joining.end();
+
+        listeners.begin(Trouble.LOST_CONSUMER);
+        listeners.note(new Event("left", "", true, Period.lasting(MINUTE)));
+        letters.close();
+        reports.poison(day.feed());
+        pause(gateway);
+        day.sideBySide(List.of(
+                () -> expect(bystander, "has a proxy that was paused", MINUTE),
+                // The deadline counts from the crash.
+                () -> expect(reports.facts(), "has crashed on a record", TWO_MINUTES.minus(PAUSE))));
+
+        gateway.process().kill9();
+        restart(gateway);
+        day.sideBySide(List.of(
+                () -> expect(bystander, "has a restarted proxy", MINUTE),
+                () -> expect(reports.facts(), "is dead, and its proxy has restarted", TWO_MINUTES),
+                () -> expect(listeners, "lacks a consumer, and its proxy has restarted", TWO_MINUTES)));
+    }
+
+    private void brokerDies() throws InterruptedException {
+        List<Facts> all = day.applications();
+        List<Facts> running = all.stream().filter(each -> !each.isDead()).toList();
+        Period outage = new Period();
+        all.forEach(each -> each.note(Trouble.OUTAGE, outage));
+        day.cluster().broker().kill9();
+        day.sideBySide(List.of(
+                () -> day.expect("The broker is dead", running, MINUTE, List.of(Claim.NO_ACTIVITY)),
+                () -> day.expect("The broker stays dead", running, MINUTE, List.of(Claim.DEAD_BROKER)),
+                // All sessions expire meanwhile.
+                () -> Thread.sleep(Instances.SESSION_TIMEOUT.toMillis())));
+
+        day.cluster().restart(day.cluster().broker());
+        day.sideBySide(running.stream()
+                .<Story>map(each -> () -> day.offsets().awaitProgress(each))
+                .toList());
+        outage.end();
+        day.expect("The broker is back", all, TWO_MINUTES, Claim.EVERYTHING);
+        day.expect("The instances have reconnected", running, MINUTE, List.of(Claim.returnAfter(outage)));
+    }
+}

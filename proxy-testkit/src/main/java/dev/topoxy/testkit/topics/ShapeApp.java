@@ -1,0 +1,141 @@
+package dev.topoxy.testkit.topics;
+
+import dev.topoxy.testkit.process.Cleanup;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Properties;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.serialization.Serdes;
+import org.apache.kafka.streams.CloseOptions;
+import org.apache.kafka.streams.KafkaStreams;
+import org.apache.kafka.streams.Topology;
+import org.apache.kafka.streams.errors.StreamsUncaughtExceptionHandler.StreamThreadExceptionResponse;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A Streams application of one {@link Shape}. It keeps its results and its local state across deployments. Its stores are in
+ * memory, so that many fit on one machine, and all other client settings are the defaults unless a test sets them.
+ */
+final class ShapeApp implements AutoCloseable {
+
+    final String id;
+    final Shape shape;
+    final Edits edits = new Edits();
+    final Map<String, String> settings = new HashMap<>(Map.of("default.dsl.store", "in_memory"));
+
+    private final List<String> bootstraps;
+    private final Path directory = Cleanup.temporaryDirectory("topoxy-streams-");
+    private final Map<String, String> results = new ConcurrentHashMap<>();
+    private final List<KafkaStreams> instances = new ArrayList<>();
+    private volatile @Nullable Throwable failure;
+
+    /** Creates an application with one instance for each address. */
+    ShapeApp(String id, Shape shape, String protocol, List<String> bootstraps) {
+        this.id = id;
+        this.shape = shape;
+        this.bootstraps = bootstraps;
+        settings.put("group.protocol", protocol);
+    }
+
+    boolean isClassic() {
+        return "classic".equals(settings.get("group.protocol"));
+    }
+
+    String topic(String name) {
+        return ShapeTopology.topic(id, name);
+    }
+
+    Topology topology() {
+        return ShapeTopology.of(shape, id, edits, results);
+    }
+
+    void start() {
+        for (String bootstrap : bootstraps) {
+            Properties properties = new Properties();
+            properties.put("application.id", id);
+            properties.put("bootstrap.servers", bootstrap);
+            properties.put(
+                    "state.dir",
+                    directory.resolve("instance-" + instances.size()).toString());
+            properties.put("default.key.serde", Serdes.StringSerde.class);
+            properties.put("default.value.serde", Serdes.StringSerde.class);
+            properties.putAll(settings);
+            KafkaStreams instance = new KafkaStreams(topology(), properties);
+            instance.setUncaughtExceptionHandler(e -> {
+                failure = e;
+                return StreamThreadExceptionResponse.SHUTDOWN_CLIENT;
+            });
+            instances.add(instance);
+            instance.start();
+        }
+    }
+
+    void stop() {
+        instances.forEach(instance ->
+                instance.close(CloseOptions.groupMembershipOperation(CloseOptions.GroupMembershipOperation.LEAVE_GROUP)
+                        .withTimeout(Duration.ofMinutes(1))));
+        instances.clear();
+    }
+
+    /** Starts the same code on the same topics as another application, which has no results yet. */
+    void startOverAs(String applicationId) {
+        stop();
+        results.clear();
+        settings.put("application.id", applicationId);
+        start();
+    }
+
+    void pause() {
+        instances.forEach(KafkaStreams::pause);
+    }
+
+    void resume() {
+        instances.forEach(KafkaStreams::resume);
+    }
+
+    Optional<Throwable> failure() {
+        return Optional.ofNullable(failure);
+    }
+
+    boolean isRunning() {
+        return instances.stream().allMatch(instance -> instance.state() == KafkaStreams.State.RUNNING)
+                && assigned().findAny().isPresent();
+    }
+
+    boolean reads(String topic, int partition) {
+        return assigned().anyMatch(new TopicPartition(topic, partition)::equals);
+    }
+
+    private Stream<TopicPartition> assigned() {
+        return instances.stream()
+                .flatMap(instance -> instance.metadataForLocalThreads().stream())
+                .flatMap(thread -> thread.activeTasks().stream())
+                .flatMap(task -> task.topicPartitions().stream());
+    }
+
+    Map<String, String> results() {
+        return Map.copyOf(results);
+    }
+
+    /** Counts the results that are wrong, missing or surplus. */
+    long differencesTo(Map<String, String> right) {
+        return Stream.concat(right.keySet().stream(), results.keySet().stream())
+                .distinct()
+                .filter(name -> !Objects.equals(right.get(name), results.get(name)))
+                .count();
+    }
+
+    @Override
+    public void close() {
+        stop();
+        Cleanup.delete(directory);
+    }
+}

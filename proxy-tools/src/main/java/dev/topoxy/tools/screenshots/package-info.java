@@ -1,0 +1,5 @@
+/** Takes the pictures of the web page for the documentation. Run it with {@code scripts/screenshots}. */
+@NullMarked
+package dev.topoxy.tools.screenshots;
+
+import org.jspecify.annotations.NullMarked;
