@@ -22,7 +22,7 @@ public final class DefaultWait implements TestExecutionListener {
     @Override
     public void testPlanExecutionStarted(TestPlan plan) {
         Awaitility.setDefaultTimeout(TIMEOUT);
-        if (System.getProperty("topoxy.distribution") != null) {
+        if (Boolean.getBoolean("test.integration")) {
             Awaitility.setDefaultPollInterval((count, previous) -> count <= QUICK_POLLS ? QUICK : SLOW);
             Awaitility.setDefaultPollDelay(QUICK);
         }

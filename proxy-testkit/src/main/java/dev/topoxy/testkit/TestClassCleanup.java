@@ -16,7 +16,7 @@ public final class TestClassCleanup implements LauncherSessionListener, TestExec
 
     @Override
     public void launcherSessionOpened(LauncherSession session) {
-        session.getLauncher().registerTestExecutionListeners(new CpuSlots(), this);
+        session.getLauncher().registerTestExecutionListeners(this);
     }
 
     @Override

@@ -63,7 +63,6 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
@@ -72,7 +71,6 @@ import org.junit.jupiter.api.io.TempDir;
  * Audits a broker with ACLs, and watches it with a viewer. {@code sound} has no risk, {@code risky} has a changelog that is
  * not compacted, and {@code parked} has stopped while records wait. Only {@code sound} connects through a proxy.
  */
-@Tag("rest")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class AuditIT {
 

@@ -22,12 +22,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 import org.apache.kafka.streams.Topology;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Checks versions with {@code check-topology}, and then deploys them to see whether the proxy agrees. */
-@Tag("rest")
 class CheckTopologyIT {
 
     @TempDir

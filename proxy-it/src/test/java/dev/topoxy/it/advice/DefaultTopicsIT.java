@@ -26,7 +26,6 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.awaitility.Awaitility;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -35,7 +34,6 @@ import org.junit.jupiter.api.io.TempDir;
  * audit must all find no risk, after they have checked all that they can. With the classic protocol, only the proxy knows
  * which changelogs are those of window stores.
  */
-@Tag("rest")
 class DefaultTopicsIT {
 
     private static final Map<String, String> STREAMS_PROTOCOL = Map.of("group.protocol", "streams");

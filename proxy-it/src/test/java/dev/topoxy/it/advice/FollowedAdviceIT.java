@@ -22,7 +22,6 @@ import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DynamicTest;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -31,7 +30,6 @@ import org.junit.jupiter.api.io.TempDir;
  * Follows the fixes in the manual and in messages that change offsets, topics or state, and checks the results of the
  * application. {@code -Dtopoxy.fixes} selects fixes by a regular expression. The broker cleans up within seconds.
  */
-@Tag("rest")
 class FollowedAdviceIT {
 
     private static final Pattern SELECTED = Pattern.compile(System.getProperty("topoxy.fixes", ""));

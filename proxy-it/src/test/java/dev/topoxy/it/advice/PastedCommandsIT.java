@@ -57,7 +57,6 @@ import org.apache.kafka.streams.kstream.Grouped;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.function.Executable;
@@ -70,7 +69,6 @@ import org.junit.jupiter.params.provider.EnumSource;
  * Pastes what Topoxy prints into a shell with Kafka's tools. The broker requires TLS, logins and ACLs. Beside the stopped
  * application {@code orders}, it has {@code orders-eu}, and a topic of another team that is named like a changelog.
  */
-@Tag("rest")
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
 class PastedCommandsIT {
 
@@ -443,7 +441,7 @@ class PastedCommandsIT {
     /** Returns the command of a procedure, with the options to connect instead of {@code --dry-run}. */
     private static String fromManual(String start) throws IOException {
         Matcher command = Pattern.compile("`(" + start + " [^`]+?)( --dry-run)?`")
-                .matcher(Files.readString(Workspace.module().resolveSibling("docs/problems.md")));
+                .matcher(Files.readString(Workspace.root().resolve("docs/problems.md")));
         assertThat(command.find()).as(start).isTrue();
         return command.group(1) + " --bootstrap-server \"$BOOTSTRAP_SERVERS\" --command-config \"$COMMAND_CONFIG\"";
     }
@@ -475,7 +473,7 @@ class PastedCommandsIT {
     @Test
     void no_other_text_names_a_tool_of_kafka() throws IOException {
         for (String module : List.of("proxy-core", "proxy-filters", "proxy-monitor", "proxy-app")) {
-            try (Stream<Path> files = Files.walk(Workspace.module().resolveSibling(module + "/src/main/java"))) {
+            try (Stream<Path> files = Files.walk(Workspace.root().resolve(module + "/src/main/java"))) {
                 assertThat(files.filter(file -> Files.isRegularFile(file)
                                 && !file.endsWith("ShellCommand.java")
                                 && !file.endsWith("AclScript.java")

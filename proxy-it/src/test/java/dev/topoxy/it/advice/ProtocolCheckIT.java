@@ -29,7 +29,6 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.serialization.Serdes;
 import org.apache.kafka.streams.Topology;
 import org.awaitility.Awaitility;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -37,7 +36,6 @@ import org.junit.jupiter.api.io.TempDir;
  * Asks {@code topoxy check-protocol} about classic applications. Then the same applications confirm the answer, with the
  * streams protocol and without Topoxy.
  */
-@Tag("rest")
 class ProtocolCheckIT {
 
     private static final Map<String, String> CLASSIC =

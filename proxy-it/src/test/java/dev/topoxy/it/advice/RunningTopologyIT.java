@@ -21,11 +21,9 @@ import org.apache.kafka.streams.Topology;
 import org.apache.kafka.streams.kstream.Materialized;
 import org.apache.kafka.streams.kstream.Repartitioned;
 import org.apache.kafka.streams.kstream.TimeWindows;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Compares new versions with an application that runs on a real broker. */
-@Tag("rest")
 class RunningTopologyIT {
 
     private static final String APPLICATION = "running-clicks";

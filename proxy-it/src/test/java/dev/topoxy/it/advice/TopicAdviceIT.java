@@ -34,14 +34,12 @@ import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.apache.kafka.common.errors.WakeupException;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests the settings of the topic of a {@code kafka} store, and runs the commands that Topoxy prints for it. */
-@Tag("rest")
 class TopicAdviceIT {
 
     private static final Map<String, String> NEEDED = Map.of(

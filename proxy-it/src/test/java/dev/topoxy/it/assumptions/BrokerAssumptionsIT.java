@@ -44,14 +44,12 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Checks, without a proxy, behavior of brokers that Topoxy relies on although the protocol does not promise it.
  * docs/kafka-assumptions.md names the code that a failure affects.
  */
-@Tag("rest")
 class BrokerAssumptionsIT {
 
     private static final ClusterSpec RELEASE = ClusterSpec.of(KafkaArtifacts.checkedOr(KafkaArtifacts.V4_4));

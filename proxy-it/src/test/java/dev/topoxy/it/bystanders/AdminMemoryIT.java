@@ -3,6 +3,7 @@ package dev.topoxy.it.bystanders;
 import static dev.topoxy.app.testkit.RequestContexts.ANONYMOUS_PUSH;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.topoxy.testkit.process.Workspace;
 import dev.topoxy.app.testkit.FreePorts;
 import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.filters.description.store.FileTopologyStore;
@@ -31,12 +32,10 @@ import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescri
 import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription.Subtopology;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the admin port of a proxy with a heap of 64 MB and stored descriptions of the maximum size. */
-@Tag("long")
 class AdminMemoryIT {
 
     private static final int GROUPS = 12;
@@ -175,7 +174,7 @@ class AdminMemoryIT {
         String listen = "127.0.0.1:" + FreePorts.consecutive(ProxyProcess.PORTS);
         Path log = directory.resolve("second.log");
         Process second = new ProcessBuilder(
-                        Path.of(System.getProperty("topoxy.distribution"), "bin", "topoxy")
+                        Workspace.distribution().resolve("bin/topoxy")
                                 .toString(),
                         "--bootstrap-servers",
                         "127.0.0.1:" + broker.getLocalPort(),

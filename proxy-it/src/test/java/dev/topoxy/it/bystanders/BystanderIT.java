@@ -46,7 +46,6 @@ import org.apache.kafka.common.utils.Utils;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -56,7 +55,6 @@ import org.junit.jupiter.api.Test;
  * <p>{@code -Dtopoxy.bystander.fault} selects another {@link Fault}, {@code -Dtopoxy.bystander.apart=true} gives each
  * victim its own gateway, and {@code -Dtopoxy.bystander.build} names another unpacked distribution.
  */
-@Tag("long")
 class BystanderIT {
 
     private static final Fault FAULT = Fault.valueOf(System.getProperty("topoxy.bystander.fault", "KILLED"));

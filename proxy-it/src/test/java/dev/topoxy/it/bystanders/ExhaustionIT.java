@@ -22,14 +22,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import org.apache.kafka.common.message.ApiVersionsRequestData;
 import org.awaitility.Awaitility;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests a proxy process that runs out of a resource. */
-@Tag("long")
 class ExhaustionIT {
 
     private static final int API_VERSIONS = 3;
@@ -40,7 +37,7 @@ class ExhaustionIT {
     private final String listen = "127.0.0.1:" + port;
 
     private static ChildJvm start(String name, String shellCommand, String... arguments) throws IOException {
-        Path program = Path.of(Objects.requireNonNull(System.getProperty("topoxy.distribution")), "bin", "topoxy");
+        Path program = Workspace.distribution().resolve("bin/topoxy");
         Path log = Workspace.target("it").resolve(name + ".log");
         Files.deleteIfExists(log);
         List<String> line =

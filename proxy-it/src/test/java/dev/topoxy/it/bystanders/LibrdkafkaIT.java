@@ -7,14 +7,12 @@ import dev.topoxy.testkit.broker.KafkaCluster;
 import dev.topoxy.testkit.broker.SharedBrokers;
 import dev.topoxy.testkit.process.Python;
 import dev.topoxy.testkit.proxy.CollectingProxy;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * A client that is based on librdkafka, which must never be offered telemetry. Requires the Debian package
  * {@code python3-confluent-kafka}.
  */
-@Tag("long")
 class LibrdkafkaIT {
 
     private static final String SCRIPT = """

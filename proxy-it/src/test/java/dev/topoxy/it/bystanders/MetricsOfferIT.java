@@ -30,11 +30,9 @@ import org.apache.kafka.common.message.ApiVersionsRequestData;
 import org.apache.kafka.common.message.ApiVersionsResponseData;
 import org.apache.kafka.common.message.GetTelemetrySubscriptionsResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The clients that are asked for their metrics. */
-@Tag("long")
 class MetricsOfferIT {
 
     @Test
@@ -58,7 +56,7 @@ class MetricsOfferIT {
                 .withProperty("metric.reporters", plugin)
                 .withJar(TestPluginJar.built(
                         plugin,
-                        Workspace.target("kafka").resolve("metrics-receiver.jar"),
+                        Workspace.cache().resolve("metrics-receiver.jar"),
                         KafkaArtifacts.brokerClassPath(TelemetryBroker.VERSION)));
         try (KafkaCluster collecting = KafkaCluster.start(withReceiver);
                 CollectingProxy before = new CollectingProxy(collecting.bootstrap());

@@ -27,12 +27,10 @@ import org.awaitility.Awaitility;
 import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A sidecar whose clients arrive before its {@code kafka} store has loaded. The test decides when the store loads. */
-@Tag("long")
 class RelayFirstIT {
 
     private static final byte SOURCE = 1;

@@ -30,12 +30,10 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Real applications behind sidecars whose store is refused, or that have a plugin. */
-@Tag("long")
 class SidecarStoresIT {
 
     /** Longer than the longest pause after a rejected login. */

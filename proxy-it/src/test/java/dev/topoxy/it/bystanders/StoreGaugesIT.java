@@ -23,12 +23,10 @@ import org.apache.kafka.streams.processor.api.ProcessorContext;
 import org.apache.kafka.streams.processor.api.Record;
 import org.apache.kafka.streams.processor.internals.metrics.StreamsMetricsImpl;
 import org.apache.kafka.streams.state.Stores;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Who makes an application read the gauges of its stores, which can crash its JVM (KAFKA-10025). */
-@Tag("long")
 class StoreGaugesIT {
 
     private static final int SEVERAL = 3;

@@ -28,12 +28,9 @@ import java.util.Map;
 import java.util.stream.IntStream;
 import org.apache.kafka.shaded.io.opentelemetry.proto.metrics.v1.Metric;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests the size of a fleet that a gateway serves without any setting. */
-@Tag("rest")
-@Tag("heavy")
 class DefaultCapacityIT {
 
     private static final int APPLICATIONS = 300;

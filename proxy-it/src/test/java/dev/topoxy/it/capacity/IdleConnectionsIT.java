@@ -24,7 +24,6 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import javax.net.ssl.SSLContext;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -33,8 +32,6 @@ import org.junit.jupiter.api.io.TempDir;
  * keep working and are closed when the proxy stops. {@code -Didle.connections=8000} is the maximum for 20,000 file
  * descriptors.
  */
-@Tag("rest")
-@Tag("heavy")
 class IdleConnectionsIT {
 
     private static final int CONNECTIONS = Integer.getInteger("idle.connections", 1000);

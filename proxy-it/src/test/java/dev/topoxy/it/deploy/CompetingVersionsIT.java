@@ -23,7 +23,6 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.awaitility.Awaitility;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -31,7 +30,6 @@ import org.junit.jupiter.api.io.TempDir;
  * Stops the running version while two others wait, which use the same new store for a count and for a reduce. In every
  * second trial their joins are delayed, so that both have found the group empty. {@value #TRIALS} sets the number of trials.
  */
-@Tag("long")
 class CompetingVersionsIT {
 
     static final String TRIALS = "topoxy.deploy.trials";

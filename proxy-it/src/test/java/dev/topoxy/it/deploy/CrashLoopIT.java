@@ -32,12 +32,10 @@ import org.apache.kafka.streams.processor.api.Processor;
 import org.apache.kafka.streams.processor.api.ProcessorSupplier;
 import org.apache.kafka.streams.processor.api.Record;
 import org.awaitility.Awaitility;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A release that fails at its first record restarts beside the running one, each with a proxy of its own. */
-@Tag("long")
 class CrashLoopIT {
 
     private static final String NAME = "crash-loop";

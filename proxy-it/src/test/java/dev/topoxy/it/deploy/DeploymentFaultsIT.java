@@ -21,13 +21,11 @@ import java.util.concurrent.TimeUnit;
 import org.apache.kafka.clients.admin.Admin;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Replaces four instances one by one under load, on a cluster of three brokers. */
-@Tag("long")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class DeploymentFaultsIT {
 

@@ -33,14 +33,12 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.streams.Topology;
 import org.awaitility.Awaitility;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Checks that the reset of a group harms neither the brokers nor the committed offsets. */
-@Tag("long")
 class GroupResetIT {
 
     private static final String OFFSETS_TOPIC = "__consumer_offsets";

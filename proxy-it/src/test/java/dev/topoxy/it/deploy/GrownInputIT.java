@@ -40,14 +40,12 @@ import org.apache.kafka.streams.kstream.KStream;
 import org.apache.kafka.streams.kstream.Materialized;
 import org.apache.kafka.streams.kstream.Repartitioned;
 import org.apache.kafka.streams.state.KeyValueStore;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Follows the advice for an application that counts the records of an input that has got more partitions. */
-@Tag("long")
 class GrownInputIT {
 
     private static final int KEYS = 24;
@@ -241,6 +239,6 @@ class GrownInputIT {
     }
 
     private static String manual() throws IOException {
-        return Files.readString(Workspace.module().resolveSibling("docs/problems.md"));
+        return Files.readString(Workspace.root().resolve("docs/problems.md"));
     }
 }

@@ -22,7 +22,6 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.awaitility.Awaitility;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
@@ -31,7 +30,6 @@ import org.junit.jupiter.api.io.TempDir;
  * Measures the time from the last record of the old version to the first one of the new version, with the broker's
  * default delays, and how long the review delays an unchanged instance. It only runs if {@value #ROUNDS} is set.
  */
-@Tag("long")
 @EnabledIfSystemProperty(named = HandoverPauseIT.ROUNDS, matches = "\\d+")
 class HandoverPauseIT {
 

@@ -19,14 +19,12 @@ import java.time.Duration;
 import java.util.Map;
 import org.apache.kafka.common.message.MetadataRequestData;
 import org.awaitility.Awaitility;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Starts versions whose topics are those of the running one, so that the broker would accept them. */
-@Tag("long")
 class NewInstancesIT {
 
     @TempDir

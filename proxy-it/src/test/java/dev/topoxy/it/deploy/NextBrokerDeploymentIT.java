@@ -14,12 +14,10 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import org.apache.kafka.common.protocol.Errors;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Deploys a version with other topics on a broker that rejects it with STREAMS_INVALID_TOPOLOGY_EPOCH. */
-@Tag("long")
 class NextBrokerDeploymentIT {
 
     private final KafkaCluster cluster = SharedBrokers.of(

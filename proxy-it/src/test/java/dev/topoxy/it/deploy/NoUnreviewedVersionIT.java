@@ -33,12 +33,10 @@ import org.apache.kafka.streams.Topology;
 import org.apache.kafka.streams.processor.api.Processor;
 import org.apache.kafka.streams.processor.api.Record;
 import org.apache.kafka.streams.state.Stores;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Starts harmful versions with the topics of the previous one, while its description is hard to come by. */
-@Tag("long")
 class NoUnreviewedVersionIT {
 
     private static final String CLASS = "group.streams.topology.description.class";

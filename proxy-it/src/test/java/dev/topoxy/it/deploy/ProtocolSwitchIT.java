@@ -15,12 +15,10 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import org.awaitility.Awaitility;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Switches a running application from the classic protocol to the streams protocol. */
-@Tag("long")
 class ProtocolSwitchIT {
 
     private static final Map<String, String> CLASSIC = Map.of(

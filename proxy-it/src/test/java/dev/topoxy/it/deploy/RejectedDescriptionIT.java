@@ -15,16 +15,14 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import java.util.UUID;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Deploys a safe change of topics through two sidecars, whose plugin rejects the new description. */
-@Tag("long")
 class RejectedDescriptionIT {
 
     private static final String PLUGIN = "com.example.DirectoryPlugin";
-    private static final Path EXAMPLE = Workspace.module().resolveSibling("examples/plugin/src/main/java/com/example");
+    private static final Path EXAMPLE = Workspace.root().resolve("examples/plugin/src/main/java/com/example");
 
     private static final String RULE = """
         if (description.toString().contains("KSTREAM-AGGREGATE")) {

@@ -31,12 +31,10 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.message.FindCoordinatorRequestData;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.awaitility.Awaitility;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Replaces the running version of an application with versions that have other topologies. */
-@Tag("long")
 class RollingDeploymentIT {
 
     private static final Duration LONG = Duration.ofMinutes(30);

@@ -17,12 +17,10 @@ import org.apache.kafka.common.serialization.StringSerializer;
 import org.apache.kafka.streams.KeyQueryMetadata;
 import org.apache.kafka.streams.StreamsMetadata;
 import org.apache.kafka.streams.state.HostInfo;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Looks up the owners of keys at an instance that waits in a rollout. The control is an old instance without a proxy. */
-@Tag("long")
 class WaitingQueriesIT {
 
     private static final HostInfo FIRST = new HostInfo("127.0.0.1", 7001);

@@ -28,7 +28,6 @@ import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.common.config.ConfigResource;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -37,7 +36,6 @@ import org.junit.jupiter.api.io.TempDir;
  * Follows the crash of the demo to a webhook, and through Prometheus and Alertmanager with the documented configurations
  * to a chat. The proxy has the {@code memory} store.
  */
-@Tag("rest")
 class AlertsIT {
 
     private static final Duration PATIENCE = Duration.ofMinutes(4);

@@ -25,12 +25,10 @@ import java.util.Set;
 import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.message.MetadataResponseData;
 import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseBroker;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the proxy's login with Amazon's own library, for OAUTHBEARER and for AWS_MSK_IAM. */
-@Tag("rest")
 class AwsLoginIT {
 
     private static final String VALIDATOR = "dev.topoxy.testplugin.ShortAwsSessions";
@@ -132,7 +130,7 @@ class AwsLoginIT {
     private static ClusterSpec withShortSessions() {
         Path jar = TestPluginJar.built(
                 VALIDATOR,
-                Workspace.target("kafka").resolve("short-aws-sessions.jar"),
+                Workspace.cache().resolve("short-aws-sessions.jar"),
                 KafkaArtifacts.brokerClassPath(KafkaArtifacts.V4_3));
         return ClusterSpec.of(KafkaArtifacts.V4_3)
                 .withJar(jar)

@@ -31,7 +31,6 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -39,7 +38,6 @@ import org.junit.jupiter.api.io.TempDir;
  * Runs the documented commands with the distribution, a broker and a Streams application. No other test may use Topoxy's
  * default ports, because this one does.
  */
-@Tag("rest")
 class CommandsIT {
 
     private static final String PLAINTEXT_LISTENER = "OPEN";
@@ -71,7 +69,7 @@ class CommandsIT {
         shell = new Shell(home);
         shell.assumeInstalled("curl", "openssl");
         shell.export("ROOT", Example.ROOT.toString());
-        shell.export("DISTRIBUTION", Objects.requireNonNull(System.getProperty("topoxy.distribution")));
+        shell.export("DISTRIBUTION", Workspace.distribution().toString());
         shell.export("KEY", certificate.pem().toString());
         shell.export("TOPOXY_ADMIN_LISTEN", "127.0.0.1:9190");
         shell.export("TOPOXY_TOPOLOGY_PLUGIN", "");

@@ -24,7 +24,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.StringSerializer;
@@ -32,11 +31,9 @@ import org.awaitility.Awaitility;
 import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Adds the code blocks of {@code docs/frameworks.md} to the projects in {@code src/test/frameworks}, and runs them. */
-@Tag("rest")
 class FrameworksIT {
 
     private static final String GUIDE = "docs/frameworks.md";
@@ -65,7 +62,7 @@ class FrameworksIT {
         shell = new Shell(project);
         shell.export(
                 "PROJECTS", Workspace.module().resolve("src/test/frameworks").toString());
-        shell.export("DISTRIBUTION", Objects.requireNonNull(System.getProperty("topoxy.distribution")));
+        shell.export("DISTRIBUTION", Workspace.distribution().toString());
         shell.run("mkdir bin; ln -s \"$DISTRIBUTION\"/bin/topoxy bin");
         shell.replace("127.0.0.1:19092", proxy.bootstrap());
         shell.replace("SOURCE", "target/topology.txt");

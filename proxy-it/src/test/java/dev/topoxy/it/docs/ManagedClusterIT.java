@@ -64,7 +64,6 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
@@ -73,7 +72,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Takes a new user's steps with a cluster that has TLS, logins, ACLs and a policy for topics. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
-@Tag("rest")
 class ManagedClusterIT {
 
     private static final String POLICY = "dev.topoxy.testplugin.ManagedTopicPolicy";
@@ -94,7 +92,7 @@ class ManagedClusterIT {
         cluster = KafkaCluster.start(ClusterSpec.of(KafkaArtifacts.V4_3)
                 .withJar(TestPluginJar.built(
                         POLICY,
-                        Workspace.target("kafka").resolve("managed-topic-policy.jar"),
+                        Workspace.cache().resolve("managed-topic-policy.jar"),
                         KafkaArtifacts.brokerClassPath(KafkaArtifacts.V4_3)))
                 .withSasl(BrokerSasl.withAdmin()
                         .withPlainUser("topoxy", "topoxy-s3cret")

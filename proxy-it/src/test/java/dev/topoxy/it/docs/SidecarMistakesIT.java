@@ -37,12 +37,10 @@ import org.apache.kafka.streams.Topology;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Makes the mistakes of a new user of docs/sidecars.md, with a broker that has TLS, logins and ACLs. */
-@Tag("rest")
 class SidecarMistakesIT {
 
     private static final String MUTUAL_TLS = "MUTUAL";

@@ -3,6 +3,7 @@ package dev.topoxy.it.docs;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.abort;
 
+import dev.topoxy.testkit.process.Workspace;
 import dev.topoxy.app.docs.Example;
 import dev.topoxy.app.testkit.Browser;
 import dev.topoxy.app.testkit.FreePorts;
@@ -18,15 +19,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Signs users in with the documented command and settings: Chromium, oauth2-proxy, and Keycloak as the provider. */
-@Tag("rest")
 class SingleSignOnIT {
 
     private static final String DOCUMENT = "docs/security.md";
@@ -76,7 +74,7 @@ class SingleSignOnIT {
         shell.write(
                 "keycloak/data/import/staff-realm.json",
                 Files.readString(
-                        Example.ROOT.resolve("proxy-app/src/test/resources/dev/topoxy/docs/staff-realm.json")));
+                        Example.ROOT.resolve("proxy-it/src/test/resources/dev/topoxy/it/docs/staff-realm.json")));
         shell.export("JAVA_OPTS", "-Xmx512m -XX:+UseSerialGC -XX:TieredStopAtLevel=1");
         // In two steps, because each is slow on a busy machine.
         shell.run("keycloak/bin/kc.sh build --db dev-file");
@@ -103,7 +101,7 @@ class SingleSignOnIT {
         shell.write(
                 "topology.txt",
                 Topologies.orders(Topologies.Topics.withPrefix("")).describe().toString());
-        shell.export("DISTRIBUTION", Objects.requireNonNull(System.getProperty("topoxy.distribution")));
+        shell.export("DISTRIBUTION", Workspace.distribution().toString());
         assertThat(shell.run("\"$DISTRIBUTION\"/bin/topoxy check --config topoxy.yaml"))
                 .doesNotContain("admin.sso");
         servers.add(shell.startServer("\"$DISTRIBUTION\"/bin/topoxy --config topoxy.yaml", "Ready."));

@@ -17,19 +17,17 @@ import java.util.Locale;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Evaluates the alert rules and the queries of the dashboards with {@code promtool}. */
-@Tag("long")
 class AlertRulesIT {
 
     private static final Path MONITORING = Example.ROOT.resolve("docs/monitoring");
     private static final Path TESTS =
-            Example.ROOT.resolve("proxy-app/src/test/resources/dev/topoxy/docs/monitoring-test.yaml");
+            Example.ROOT.resolve("proxy-it/src/test/resources/dev/topoxy/it/health/monitoring-test.yaml");
     private static final ObjectMapper JSON = new ObjectMapper();
 
     private Shell shell;

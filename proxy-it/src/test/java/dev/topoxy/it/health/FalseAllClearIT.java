@@ -39,12 +39,10 @@ import org.apache.kafka.streams.kstream.Consumed;
 import org.apache.kafka.streams.kstream.Produced;
 import org.apache.kafka.streams.kstream.ValueMapper;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Real applications that keep committing while something is wrong, beside some that only look alike. */
-@Tag("long")
 class FalseAllClearIT {
 
     private static final String INPUT = "all-clear-in";

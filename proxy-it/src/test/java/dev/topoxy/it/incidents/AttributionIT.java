@@ -31,11 +31,9 @@ import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Real clients with one address and one client id, under the brokers' ACLs. */
-@Tag("rest")
 class AttributionIT {
     private static final ClusterSpec CLUSTER = ClusterSpec.of(KafkaArtifacts.V4_3)
             .withSasl(BrokerSasl.withAdmin()

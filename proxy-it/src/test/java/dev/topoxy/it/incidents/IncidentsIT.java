@@ -5,7 +5,6 @@ import dev.topoxy.testkit.process.Workspace;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
 
 /**
@@ -13,7 +12,6 @@ import org.junit.jupiter.api.TestFactory;
  * of recordings check the diagnosis of all incidents. The system property {@code topoxy.incidents} selects others by a
  * pattern. What the API has shown of each is in {@code target/incidents}, beside the logs of the proxies.
  */
-@Tag("rest")
 class IncidentsIT {
 
     private static final String WIRING = String.join(

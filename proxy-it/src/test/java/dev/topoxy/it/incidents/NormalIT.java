@@ -36,12 +36,10 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Checks with a running proxy what an operator sees of applications whose delays are normal. */
-@Tag("rest")
 class NormalIT {
 
     private static final String GROUP = "nightly-report";

@@ -23,12 +23,10 @@ import java.util.function.Consumer;
 import org.apache.kafka.clients.consumer.KafkaShareConsumer;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
 /** Checks with real clients and a running proxy what an operator sees of consumers that are not Kafka Streams. */
-@Tag("rest")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class OtherConsumersIT {
 

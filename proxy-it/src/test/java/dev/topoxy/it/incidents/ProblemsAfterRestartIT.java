@@ -28,12 +28,10 @@ import org.apache.kafka.common.serialization.StringSerializer;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Restarts a proxy with each store while it reports a plain consumer that has stopped. */
-@Tag("rest")
 class ProblemsAfterRestartIT {
 
     private static final String TOPIC = "relearn.orders";

@@ -54,12 +54,10 @@ import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DynamicTest;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.TestInstance;
 
 /** Compares the losses that Topoxy reports with what real applications saw. The scripts run side by side on one broker. */
-@Tag("rest")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class SilentLossIT {
     private final ExecutorService scripts = Executors.newCachedThreadPool();

@@ -49,7 +49,6 @@ import org.assertj.core.api.SoftAssertions;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -58,7 +57,6 @@ import org.junit.jupiter.api.Test;
  *
  * <p>{@code -Dtopoxy.slow.ms} sets the delay of each request, and {@code -Dtopoxy.slow.sasl=true} adds a login.
  */
-@Tag("rest")
 class SlowBrokersIT {
 
     private static final Duration DELAY = Duration.ofMillis(Long.getLong("topoxy.slow.ms", 3_500));

@@ -30,14 +30,12 @@ import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.StreamsGroupTopologyDescriptionStatus;
 import org.awaitility.Awaitility;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Tests all combinations of broker and client versions in the table of {@code docs/concepts.md}. */
-@Tag("long")
 class CompatibilityIT {
 
     private static final List<String> CLIENTS = List.of(KafkaArtifacts.V4_2, KafkaArtifacts.V4_3, KafkaArtifacts.V4_4);
@@ -71,7 +69,7 @@ class CompatibilityIT {
 
     /** Returns the documented client columns for each broker. */
     private static Map<String, List<String>> documented() throws IOException {
-        Path document = Workspace.module().resolveSibling("docs").resolve("concepts.md");
+        Path document = Workspace.root().resolve("docs").resolve("concepts.md");
         Map<String, List<String>> table = new LinkedHashMap<>();
         Files.readAllLines(document).stream()
                 .dropWhile(line -> !line.startsWith("| broker |"))

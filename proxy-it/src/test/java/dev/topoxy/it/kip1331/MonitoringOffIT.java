@@ -37,13 +37,11 @@ import org.apache.kafka.streams.kstream.Consumed;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the unpacked distribution with {@code monitor.applications: false}, and a real application. */
-@Tag("long")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class MonitoringOffIT {
 

@@ -15,11 +15,9 @@ import java.util.List;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.StreamsGroupTopologyDescriptionStatus;
 import org.apache.kafka.common.message.StreamsGroupDescribeRequestData;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests the proxy with brokers that support topology descriptions. */
-@Tag("long")
 class NativeBrokersIT {
 
     @Test

@@ -19,11 +19,9 @@ import org.apache.kafka.common.protocol.Errors;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests a proxy with a plugin jar in the plugins directory. The plugin takes five seconds for a push. */
-@Tag("long")
 class PluginDispatchIT {
 
     /** Longer than the five seconds of the plugin, and twice the session timeout. */

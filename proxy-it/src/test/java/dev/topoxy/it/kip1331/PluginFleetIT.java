@@ -27,7 +27,6 @@ import org.apache.kafka.common.Uuid;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -35,7 +34,6 @@ import org.junit.jupiter.api.io.TempDir;
  * Tests that three proxies behave as one coordinator, with each kind of plugin and with the {@code kafka} store. The system
  * property {@code topoxy.seed} chooses another order of the events, and other proxies for them.
  */
-@Tag("long")
 class PluginFleetIT {
 
     private static final long SEED = Long.getLong("topoxy.seed", 76);

@@ -14,13 +14,11 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Two clusters of one proxy use the same plugin jar, each with its own class loader. No broker is needed. */
-@Tag("long")
 class PluginThreadsIT {
 
     private static final String PLUGIN = "dev.topoxy.productplugin.AsyncPlugin";

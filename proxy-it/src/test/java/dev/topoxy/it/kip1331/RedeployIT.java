@@ -19,12 +19,10 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.awaitility.Awaitility;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Redeploys an application with other processors but the same topics. The broker does not notice such a change. */
-@Tag("long")
 class RedeployIT {
 
     private static final String APPLICATION = "redeployed";

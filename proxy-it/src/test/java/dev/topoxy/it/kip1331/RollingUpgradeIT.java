@@ -22,11 +22,9 @@ import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.streams.KafkaStreams;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests a cluster with brokers of two releases, as during a rolling upgrade. */
-@Tag("long")
 class RollingUpgradeIT {
 
     private static final String GROUP = "upgraded";

@@ -21,14 +21,12 @@ import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.streams.KafkaStreams;
 import org.apache.kafka.streams.ThreadMetadata;
 import org.awaitility.Awaitility;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Tests a 4.4 client that reports task offsets. Brokers before 4.4 reject them with an error that stops the
  * application.
  */
-@Tag("long")
 class StandbyReplicasIT {
 
     private static final String GROUP = "standby";

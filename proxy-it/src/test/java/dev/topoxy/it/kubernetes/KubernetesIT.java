@@ -15,7 +15,6 @@ import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Nested;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -25,7 +24,6 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Runs the documented commands and manifests in one Kubernetes cluster. Only the pods of {@link PodCases} name its node,
  * so the others never start. On a machine that cannot run a node, those cases are skipped.
  */
-@Tag("rest")
 class KubernetesIT {
 
     private static final String CHART_README = "helm/topoxy/README.md";

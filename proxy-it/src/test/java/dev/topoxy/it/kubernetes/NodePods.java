@@ -26,8 +26,8 @@ final class NodePods {
         shell.export("JARS", KafkaArtifacts.streamsClassPath(KafkaArtifacts.V4_4));
         shell.export("CLASSES", Workspace.target("test-classes").toString());
         shell.run("""
-                mkdir -p application/dev/topoxy/docs
-                cp "$CLASSES"/dev/topoxy/docs/{OrdersApplication,VisibleResources}.class application/dev/topoxy/docs
+                mkdir -p application/dev/topoxy/it/kubernetes
+                cp "$CLASSES"/dev/topoxy/it/kubernetes/{OrdersApplication,VisibleResources}.class application/dev/topoxy/it/kubernetes
                 IFS=:
                 cp $JARS application
                 rm application/log4j-*

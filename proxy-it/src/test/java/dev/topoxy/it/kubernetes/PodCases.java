@@ -55,7 +55,7 @@ abstract class PodCases {
         if (!noNode.isEmpty()) {
             Shell.skip(noNode);
         }
-        shell.export("DISTRIBUTION", Workspace.target("topoxy").toString());
+        shell.export("DISTRIBUTION", Workspace.distribution().toString());
         buildah = new Buildah(storage);
         importImages();
         pods.copyApplication();

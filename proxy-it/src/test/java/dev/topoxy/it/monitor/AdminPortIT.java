@@ -30,12 +30,10 @@ import java.util.stream.StreamSupport;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the admin port of a proxy with running applications. */
-@Tag("rest")
 class AdminPortIT {
 
     private static final ObjectMapper MAPPER = new ObjectMapper();

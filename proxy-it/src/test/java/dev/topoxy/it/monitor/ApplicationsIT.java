@@ -30,12 +30,10 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.StreamsGroupDescription;
 import org.apache.kafka.common.GroupState;
 import org.awaitility.Awaitility;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Compares what Topoxy shows of an application with what Kafka reports, while its instances come and go. */
-@Tag("rest")
 class ApplicationsIT {
 
     private static final String APPLICATION = "watched";

@@ -42,12 +42,10 @@ import org.apache.kafka.common.message.DescribeGroupsResponseData;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Compares what Topoxy shows of classic applications with what they say themselves. Their versions run side by side. */
-@Tag("rest")
 class ClassicApplicationsIT {
 
     private static final List<String> VERSIONS = List.of(V2_8, V3_5, V3_9, V4_1, V4_4);

@@ -25,12 +25,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Deploys through sidecars with {@code allow-safe}, and asks a viewer that does not have this setting. */
-@Tag("rest")
 class DeploymentsAtViewerIT {
 
     private static final ObjectMapper MAPPER = new ObjectMapper();

@@ -24,12 +24,10 @@ import java.util.stream.Collectors;
 import org.apache.kafka.streams.ThreadMetadata;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ThrowingRunnable;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Looks at applications that connect directly to the broker. */
-@Tag("rest")
 class DiscoveryIT {
 
     private static final Map<String, String> CLASSIC =

@@ -46,12 +46,10 @@ import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ThrowingRunnable;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Two proxies with a {@code kafka} store, and applications with an instance behind each of them. */
-@Tag("rest")
 class FleetIT {
 
     private static final String APPLICATION = "spread";

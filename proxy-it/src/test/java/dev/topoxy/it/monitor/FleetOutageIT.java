@@ -14,11 +14,9 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicReference;
 import org.awaitility.Awaitility;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A proxy without clients, while the fleet topic can be read but not written. */
-@Tag("rest")
 class FleetOutageIT {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(90);

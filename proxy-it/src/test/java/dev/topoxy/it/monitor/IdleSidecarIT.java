@@ -15,12 +15,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.awaitility.Awaitility;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Counts what a sidecar with the {@code kafka} store and default settings asks of the brokers. */
-@Tag("rest")
 class IdleSidecarIT {
 
     private static final String OWN_CLIENTS = "topoxy";

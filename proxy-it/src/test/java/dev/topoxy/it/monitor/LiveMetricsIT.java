@@ -48,14 +48,12 @@ import org.awaitility.Awaitility;
 import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The metrics that unmodified clients report, compared with what Kafka and the clients know. */
-@Tag("rest")
 class LiveMetricsIT {
 
     private static final Duration AWAIT_TIMEOUT = Duration.ofSeconds(90);

@@ -23,12 +23,10 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Compares what Topoxy shows of plain consumers with their assignments, in both protocols. */
-@Tag("rest")
 class PlainConsumersIT {
 
     private static final String TOPIC = "plain.orders";

@@ -22,12 +22,10 @@ import java.util.Set;
 import org.apache.kafka.clients.admin.Admin;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ThrowingRunnable;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Sidecars and a viewer with a {@code kafka} store. */
-@Tag("rest")
 class SidecarsIT {
 
     private static final String SHOP = "sidecars-shop";

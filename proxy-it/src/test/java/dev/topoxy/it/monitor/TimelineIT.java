@@ -22,12 +22,10 @@ import java.util.Map;
 import java.util.stream.StreamSupport;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ThrowingRunnable;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Timelines in the {@code file} and {@code kafka} stores, as {@code topoxy explain} shows them. */
-@Tag("rest")
 class TimelineIT {
 
     @TempDir

@@ -41,14 +41,12 @@ import org.apache.kafka.streams.kstream.Materialized;
 import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Holds what Topoxy says about topics and clients against real applications, on brokers that create missing topics. */
-@Tag("rest")
 @SuppressWarnings("NullAway.Init") // set by startProxy
 class WhatExistsIT {
 

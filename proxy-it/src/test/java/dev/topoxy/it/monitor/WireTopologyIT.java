@@ -44,12 +44,10 @@ import org.apache.kafka.streams.kstream.KStream;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Draws real applications with the classic protocol from their traffic, and follows their versions. */
-@Tag("rest")
 class WireTopologyIT {
 
     private final KafkaCluster cluster = SharedBrokers.of(KafkaArtifacts.V4_3);

@@ -29,15 +29,12 @@ import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Checks the guarantees for producers, transactions and Streams while brokers, proxies and links fail. The clients use
  * two proxies. {@code scripts/chaos} runs the test for a longer time.
  */
-@Tag("long")
-@Tag("heavy")
 class ChaosIT {
 
     private static final Duration DURATION = Duration.ofSeconds(Integer.getInteger("topoxy.chaos.seconds", 45));

@@ -37,13 +37,10 @@ import org.apache.kafka.common.message.StreamsGroupTopologyDescriptionUpdateRequ
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Sends requests that use as much heap as possible to a proxy with a heap of 64 MB and no throttling. */
-@Tag("long")
-@Tag("heavy")
 class HeapLimitsIT {
 
     private static final int LARGE = 350_000;

@@ -19,12 +19,9 @@ import java.util.Set;
 import org.apache.kafka.common.protocol.Errors;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Short attacks on the distribution with a heap of 64 MB. They are too short to compare latencies; {@code Soak} does. */
-@Tag("long")
-@Tag("heavy")
 class HostileClientsIT {
 
     private static final Duration QUIET = Duration.ofSeconds(5);

@@ -27,15 +27,12 @@ import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Tests clients that fetch hundreds of megabytes and read one kilobyte per second. With {@code -Dslow.megabytes=1024},
  * each of them fetches a gigabyte.
  */
-@Tag("long")
-@Tag("heavy")
 class SlowReadersIT {
 
     private static final String TOPIC = "slow-readers";

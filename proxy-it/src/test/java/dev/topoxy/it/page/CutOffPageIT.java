@@ -19,12 +19,10 @@ import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Assumptions;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The web page of a proxy that cannot hear the others. Skipped on machines without Chromium. */
-@Tag("rest")
 class CutOffPageIT {
 
     private static final String STATUS = "document.querySelector('.diagnosis h2')?.textContent";

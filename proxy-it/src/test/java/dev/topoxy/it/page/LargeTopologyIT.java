@@ -33,13 +33,11 @@ import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Large topologies on the web page of a proxy with a heap of 64 MB. Skipped on machines without Chromium. */
-@Tag("rest")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class LargeTopologyIT {
 

@@ -12,14 +12,12 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Nested;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * The web page in headless Chromium, over real applications. All cases share the browser and the applications, which
  * are slow to start. Skipped on machines without Chromium.
  */
-@Tag("rest")
 class PageIT {
 
     @TempDir

@@ -24,13 +24,11 @@ import java.util.Objects;
 import java.util.Optional;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.Assumptions;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What users see of a description that a plugin of their own rejects. Skipped on machines without Chromium. */
-@Tag("rest")
 class RejectedPushIT {
 
     private static final String PLUGIN = "dev.topoxy.productplugin.RecordingPlugin";

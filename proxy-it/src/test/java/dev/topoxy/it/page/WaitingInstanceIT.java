@@ -29,13 +29,11 @@ import java.util.concurrent.Callable;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatResponseData;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.Assumptions;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What users see of an instance that waits for a failed plugin. Skipped on machines without Chromium. */
-@Tag("rest")
 class WaitingInstanceIT {
 
     private static final String REASON = "waits for the description store or plugin";

@@ -20,12 +20,10 @@ import java.util.Map;
 import java.util.jar.JarFile;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Follows docs/plugins.md as the author of a plugin does: with Maven and the unpacked archive, outside the checkout. */
-@Tag("rest")
 class ExamplePluginIT {
 
     @TempDir

@@ -49,7 +49,6 @@ import org.apache.kafka.streams.kstream.Named;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.function.Executable;
@@ -59,7 +58,6 @@ import org.junit.jupiter.api.io.TempDir;
  * Builds the PostgreSQL plugin from the archive as docs/plugins.md says, and gives its database a bad day. Topoxy and the
  * plugin have their default timeouts and backoffs.
  */
-@Tag("rest")
 @EnabledIf(value = "dev.topoxy.it.plugins.Postgres#isInstalled", disabledReason = "Needs PostgreSQL: set POSTGRES_BIN")
 class PostgresPluginIT {
 

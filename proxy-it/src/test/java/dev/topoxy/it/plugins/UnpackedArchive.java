@@ -21,7 +21,7 @@ record UnpackedArchive(Path home) {
 
     static UnpackedArchive in(Path directory) throws IOException {
         var archive = new UnpackedArchive(Files.createDirectory(directory.resolve("topoxy")));
-        archive.run("tar -xzf '" + Workspace.target(".") + "'/topoxy-*.tar.gz --strip-components=1", 0);
+        archive.run("tar -xzf '" + Workspace.archives() + "'/topoxy-*.tar.gz --strip-components=1", 0);
         return archive;
     }
 

@@ -7,11 +7,9 @@ import dev.topoxy.testkit.topics.TopicChanges;
 import dev.topoxy.testkit.topics.TopicChanges.Case;
 import java.util.List;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Confirms the predictions for an aggregation and for a join after a change of the key. {@code TopicChangesIT} has more. */
-@Tag("long")
 class CommonTopicChangesIT extends TopicChangeTrials {
 
     @Override

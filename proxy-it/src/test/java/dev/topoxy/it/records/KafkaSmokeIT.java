@@ -16,11 +16,9 @@ import java.util.concurrent.FutureTask;
 import org.apache.kafka.streams.tests.SmokeTestClient;
 import org.apache.kafka.streams.tests.SmokeTestDriver;
 import org.awaitility.Awaitility;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Runs the smoke test of Kafka Streams, with its topology, its data and its verification. */
-@Tag("long")
 class KafkaSmokeIT {
 
     private static final int KEYS = 10;

@@ -16,11 +16,9 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.errors.UnknownMemberIdException;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.awaitility.Awaitility;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Kills the proxy while tasks fetch their offsets, and starts it again when the broker has removed their members. */
-@Tag("long")
 class LongOutageIT {
 
     private static final Duration TIMEOUT = Duration.ofMinutes(2);

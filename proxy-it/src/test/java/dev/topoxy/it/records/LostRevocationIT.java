@@ -46,7 +46,6 @@ import org.apache.kafka.streams.processor.api.Record;
 import org.apache.kafka.streams.state.Stores;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -54,7 +53,6 @@ import org.junit.jupiter.api.Test;
  * Other tests revoke running tasks, on a broker that describes them as assigned until they are released.
  * Prints the figures of docs/operations.md.
  */
-@Tag("long")
 class LostRevocationIT {
 
     private static final int PARTITIONS = 8;

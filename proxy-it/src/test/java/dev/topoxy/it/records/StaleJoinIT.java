@@ -24,14 +24,12 @@ import org.apache.kafka.clients.consumer.internals.StreamsRebalanceListener;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Delays a heartbeat response until the member has left and is joining again. The member is the consumer of a stream
  * thread, which the test polls itself. The fault needs a group that is not ready, so the input does not exist at first.
  */
-@Tag("long")
 class StaleJoinIT {
 
     private static final Duration MAX_POLL_INTERVAL = Duration.ofSeconds(5);

@@ -13,12 +13,10 @@ import dev.topoxy.testkit.topics.TwinTrial.Outcome;
 import dev.topoxy.testkit.topics.TwinTrial.Twist;
 import java.nio.file.Path;
 import java.util.List;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Plays a few changes that need no wait for new metadata. {@code scripts/twins} plays hundreds of generated ones. */
-@Tag("long")
 class TwinsIT {
 
     @Test

@@ -35,12 +35,10 @@ import org.apache.kafka.common.message.FindCoordinatorResponseData;
 import org.apache.kafka.common.serialization.IntegerSerializer;
 import org.apache.kafka.common.serialization.VoidSerializer;
 import org.awaitility.Awaitility;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests configured broker ports, and a proxy whose advertised address differs from its listener. */
-@Tag("long")
 class AddressSettingsIT {
 
     private static final String NO_PORT = "topoxy-has-no-port-for-node-4711.invalid";

@@ -17,12 +17,10 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.message.ApiVersionsResponseData;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests broker host names with several addresses, which a hosts file defines. */
-@Tag("long")
 class BrokerNamesIT {
 
     private static final String NAME = "brokers.test";

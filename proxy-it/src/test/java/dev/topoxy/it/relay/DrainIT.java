@@ -22,11 +22,9 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.MetadataRequestData;
 import org.awaitility.Awaitility;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Stops the proxy process while clients use it. */
-@Tag("long")
 class DrainIT {
 
     private static final int PARTITIONS = 3;

@@ -28,7 +28,6 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -37,7 +36,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 /**
  * Tests network failures on both sides of the proxy. Clients must recover, and the proxy must release all resources.
  */
-@Tag("long")
 class FaultsIT {
 
     private static final int BATCH = 100;

@@ -15,11 +15,9 @@ import java.util.List;
 import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.message.MetadataResponseData;
 import org.awaitility.Awaitility;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests for problems that were reported for other proxies and require a real broker. */
-@Tag("long")
 class FieldFaultsIT {
 
     private static final int API_VERSIONS = 3;

@@ -15,11 +15,9 @@ import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.Node;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Adds a broker to the cluster while the proxy is running. */
-@Tag("long")
 class NewBrokerIT {
 
     private final KafkaCluster cluster = ThreeBrokers.cluster();

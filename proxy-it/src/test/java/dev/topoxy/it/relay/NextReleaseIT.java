@@ -20,12 +20,10 @@ import java.nio.file.Path;
 import java.time.Duration;
 import org.apache.kafka.common.message.ApiVersionsResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests a proxy between a broker and applications that have every API in one more version than it knows. */
-@Tag("long")
 class NextReleaseIT {
 
     private static final Duration TIMEOUT = Duration.ofMinutes(2);

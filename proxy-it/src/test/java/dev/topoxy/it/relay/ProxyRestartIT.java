@@ -17,11 +17,9 @@ import java.util.stream.IntStream;
 import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.message.MetadataResponseData;
 import org.apache.kafka.streams.KafkaStreams;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Kills the proxy and restarts it at the same address. */
-@Tag("long")
 class ProxyRestartIT {
 
     private static final String TOPIC = "restart-numbers";

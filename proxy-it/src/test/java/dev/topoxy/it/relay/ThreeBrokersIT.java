@@ -20,11 +20,9 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.TopicPartition;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests clients of a cluster while partition leaders change. */
-@Tag("long")
 class ThreeBrokersIT {
 
     private static final int PARTITIONS = 3;

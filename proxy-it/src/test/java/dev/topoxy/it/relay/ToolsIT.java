@@ -20,13 +20,11 @@ import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
 /** Runs Kafka's command line tools through the proxy. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@Tag("long")
 class ToolsIT {
 
     private static final String CONFIGS = "org.apache.kafka.tools.ConfigCommand";

@@ -18,13 +18,11 @@ import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.message.MetadataResponseData;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
 /** Tests a proxy for two clusters. Topology descriptions are disabled for one of them. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@Tag("long")
 class TwoClustersIT {
 
     private final KafkaCluster quiet = SharedBrokers.of(KafkaArtifacts.V4_2);

@@ -16,18 +16,15 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
-import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.message.ApiVersionsRequestData;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests clients and brokers that become unreachable without closing their connections. */
-@Tag("long")
 class VanishedPeersIT {
 
     private static final String BROKER = SharedBrokers.of(KafkaArtifacts.V4_3).bootstrap();
@@ -162,7 +159,7 @@ class VanishedPeersIT {
 
     private ChildJvm startRemoteProxy(String yaml, String name) throws IOException {
         Path config = Files.writeString(directory.resolve(name + ".yaml"), yaml);
-        Path program = Path.of(Objects.requireNonNull(System.getProperty("topoxy.distribution")), "bin", "topoxy");
+        Path program = Workspace.distribution().resolve("bin/topoxy");
         Path log = Workspace.target("it").resolve(name + ".log");
         Files.deleteIfExists(log);
         return ChildJvm.startScript(

@@ -120,12 +120,12 @@ final class Containers implements AutoCloseable {
 
     /** Returns the base image of the Dockerfile. */
     private static String base() throws IOException {
-        Matcher base = BASE.matcher(Files.readString(Workspace.module().resolve("../docker/Dockerfile")));
+        Matcher base = BASE.matcher(Files.readString(Workspace.root().resolve("docker/Dockerfile")));
         return base.find() ? base.group(1) : "";
     }
 
     private static String build() {
-        Path script = Workspace.module().resolve("../docker/build").normalize();
+        Path script = Workspace.root().resolve("docker/build").normalize();
         try {
             Process build = new ProcessBuilder(script.toString(), BUILT)
                     .redirectErrorStream(true)

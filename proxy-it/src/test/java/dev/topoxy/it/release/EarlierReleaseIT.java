@@ -37,7 +37,6 @@ import org.apache.kafka.streams.kstream.Consumed;
 import org.apache.kafka.streams.kstream.Produced;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ThrowingRunnable;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
@@ -47,7 +46,6 @@ import org.junit.jupiter.api.io.TempDir;
  * upgrade. It only runs if {@value #EARLIER} is the absolute path of the unpacked distribution of that release, which
  * {@code .ci/build-last-release} prints.
  */
-@Tag("rest")
 @EnabledIfSystemProperty(named = EarlierReleaseIT.EARLIER, matches = ".+")
 class EarlierReleaseIT {
 

@@ -12,12 +12,10 @@ import java.util.Map;
 import java.util.Optional;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.testcontainers.containers.Container.ExecResult;
 
 /** Tests the container image with a read-only file system and without capabilities. It has no shell. */
-@Tag("long")
 class ImageIT {
 
     @Test

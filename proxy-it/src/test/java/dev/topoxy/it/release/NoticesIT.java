@@ -2,25 +2,23 @@ package dev.topoxy.it.release;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.topoxy.testkit.process.Workspace;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Objects;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Compares the file NOTICE of the distribution with the libraries in its SBOM. */
-@Tag("rest")
 class NoticesIT {
 
-    private final Path distribution = Path.of(Objects.requireNonNull(System.getProperty("topoxy.distribution")));
+    private final Path distribution = Workspace.distribution();
 
     @Test
     void the_notice_names_exactly_the_shipped_libraries() throws IOException {

@@ -33,7 +33,6 @@ import org.apache.kafka.clients.admin.StreamsGroupTopologyDescriptionStatus;
 import org.apache.kafka.clients.admin.UserScramCredentialUpsertion;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -46,7 +45,6 @@ import org.junit.jupiter.params.provider.CsvSource;
  * in the environment and the name of the configuration file are not ASCII.
  */
 @EnabledOnOs(OS.LINUX)
-@Tag("rest")
 class ReleaseIT {
 
     private static final String USER = "topoxy";
@@ -130,7 +128,7 @@ class ReleaseIT {
                 chmod +x builder
                 BUILDER=$PWD/builder topoxy-*/docker/build localhost/topoxy
                 """.formatted(directory, builder);
-        Map<String, String> environment = Map.of("TARGET", Workspace.target(".").toString());
+        Map<String, String> environment = Map.of("TARGET", Workspace.archives().toString());
 
         try (ChildJvm build =
                 ChildJvm.startScript("build", List.of("sh", "-ec", script), environment, directory.resolve("log"))) {
@@ -148,7 +146,7 @@ class ReleaseIT {
                 exec $user env -i PATH=/usr/bin:/bin JAVA_HOME="$JAVA_HOME" PASSWORD="$PASSWORD" %s topoxy-*/bin/topoxy
                 """.formatted(locale);
         Map<String, String> environment = Map.of(
-                "TARGET", Workspace.target(".").toString(),
+                "TARGET", Workspace.archives().toString(),
                 "JAVA_HOME", Jdks.assumeInstalled(java).toString());
 
         assertRunsMainJob("archive" + java, java, script.strip(), environment);

@@ -34,12 +34,10 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The ACLs that Topoxy prints, on a cluster that allows everyone where no ACL exists. */
-@Tag("long")
 class AclScriptIT {
 
     private static final ClusterSpec OPEN_CLUSTER = ClusterSpec.of(KafkaArtifacts.V4_3)

@@ -29,12 +29,10 @@ import org.apache.kafka.common.message.SaslHandshakeRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that the proxy serves nothing to a client that the broker has not accepted. */
-@Tag("long")
 class BeforeLoginIT {
 
     private static final Set<ApiKeys> LOGIN_APIS = Set.of(ApiKeys.API_VERSIONS, ApiKeys.SASL_HANDSHAKE);

@@ -30,12 +30,10 @@ import org.apache.kafka.clients.admin.StreamsGroupMemberDescription;
 import org.apache.kafka.clients.admin.StreamsGroupTopologyDescriptionStatus;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatResponseData;
 import org.awaitility.Awaitility;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Checks which permissions an application needs to replace a running version with another topology. */
-@Tag("long")
 class DeploymentPermissionsIT {
 
     private static final String NEW_INPUT = "input-of-new-version";

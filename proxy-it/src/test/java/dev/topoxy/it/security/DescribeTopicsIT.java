@@ -20,7 +20,6 @@ import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.StreamsGroupTopologyDescriptionStatus;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -28,7 +27,6 @@ import org.junit.jupiter.api.io.TempDir;
  * Checks that the authorizer of the broker protects the topics in descriptions with
  * {@code describe.topics: authorized}.
  */
-@Tag("long")
 class DescribeTopicsIT {
 
     private static final AclCase APPLICATION = AclCase.READ_AND_TOPICS;

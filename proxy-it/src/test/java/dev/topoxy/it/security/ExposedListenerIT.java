@@ -26,7 +26,6 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.errors.TopicAuthorizationException;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -34,7 +33,6 @@ import org.junit.jupiter.api.io.TempDir;
  * Tests that a gateway admits no client that the broker keeps out. The gateway binds only the loopback interface, and
  * declares a load balancer that other machines reach.
  */
-@Tag("long")
 class ExposedListenerIT {
 
     private static final String MUTUAL = "MUTUAL";

@@ -53,7 +53,6 @@ import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -64,7 +63,6 @@ import org.junit.jupiter.params.provider.CsvSource;
  * binds only the loopback interface, and counts as reachable because it declares a load balancer. That name is missing from
  * the gateway's hosts file, so {@code doctor} cannot connect to it, and no DNS server is asked.
  */
-@Tag("long")
 class HostAclsIT {
 
     private static final String TOPIC = "orders";

@@ -11,13 +11,11 @@ import dev.topoxy.testkit.process.Python;
 import dev.topoxy.testkit.proxy.ProxyProcess;
 import java.nio.file.Path;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Logs in with kafka-python 2.0.2, which only supports the oldest form of SASL. */
-@Tag("long")
 class KafkaPythonIT {
 
     private static final String TOPIC = "python-";

@@ -49,12 +49,10 @@ import org.apache.kafka.common.message.MetadataResponseData;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests Kerberos with a KDC and a broker. Proxies run on the Java of the image, and know the broker as broker1. */
-@Tag("long")
 class KerberosIT {
 
     /** A listener that was added for clients that authenticate through a sidecar. The other listener is unchanged. */

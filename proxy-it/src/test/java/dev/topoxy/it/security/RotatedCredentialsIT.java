@@ -31,7 +31,6 @@ import org.apache.kafka.clients.admin.UserScramCredentialUpsertion;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -39,7 +38,6 @@ import org.junit.jupiter.api.io.TempDir;
  * Changes the credentials of running sidecars with the {@code kafka} store, without a signal. The broker restarts with
  * each change, so that every connection has to authenticate again.
  */
-@Tag("long")
 class RotatedCredentialsIT {
 
     private static final String BROKER_PRINCIPAL = "kafka/broker1";

@@ -20,12 +20,10 @@ import org.apache.kafka.clients.admin.StreamsGroupTopologyDescriptionStatus;
 import org.apache.kafka.common.errors.GroupAuthorizationException;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests Streams applications that log in through the proxy with minimal permissions. */
-@Tag("long")
 class SecuredStreamsIT {
 
     private static final AclCase APPLICATION = AclCase.READ_AND_TOPICS;

@@ -38,12 +38,10 @@ import org.apache.kafka.common.resource.ResourceType;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests logins with signed URLs as tokens, like those of Amazon MSK with IAM. The broker verifies the signature. */
-@Tag("long")
 class SignedUrlLoginIT {
 
     private static final String TOPIC = "by-signed-url";
@@ -63,7 +61,7 @@ class SignedUrlLoginIT {
     static void start() throws Exception {
         jar = TestPluginJar.built(
                 HANDLER,
-                Workspace.target("kafka").resolve("signed-url-login.jar"),
+                Workspace.cache().resolve("signed-url-login.jar"),
                 KafkaArtifacts.brokerClassPath(KafkaArtifacts.V4_3));
         cluster = KafkaCluster.start(ClusterSpec.of(KafkaArtifacts.V4_3)
                 .withJar(jar)

@@ -26,7 +26,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -35,7 +34,6 @@ import org.junit.jupiter.api.io.TempDir;
  * a {@code client.properties}. The viewer's store has TLS settings of its own, as the Helm chart writes them. Both keys
  * have the format PKCS1.
  */
-@Tag("long")
 class TlsRenewalIT {
 
     private static final String SIDECAR = """

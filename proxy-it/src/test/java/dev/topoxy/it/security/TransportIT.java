@@ -59,12 +59,10 @@ import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests clients with all transports and SASL mechanisms. The broker requires TLS for clients that log in. */
-@Tag("long")
 class TransportIT {
 
     private static final String RECORDER = "dev.topoxy.productplugin.RecordingPlugin";

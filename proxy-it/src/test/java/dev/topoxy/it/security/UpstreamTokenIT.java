@@ -22,7 +22,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.StringJoiner;
 import java.util.concurrent.Future;
@@ -35,12 +34,10 @@ import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests a proxy that logs in with tokens, or whose credentials change. The user {@code visitor} has no ACL. */
-@Tag("long")
 class UpstreamTokenIT {
 
     private static final String TOPIC = "by-token";
@@ -228,7 +225,7 @@ class UpstreamTokenIT {
 
     /** Runs a command in its own JVM, because the token endpoints that Kafka may open are a system property. */
     private static String topoxy(int exitCode, String... arguments) throws IOException {
-        Path program = Path.of(Objects.requireNonNull(System.getProperty("topoxy.distribution")), "bin", "topoxy");
+        Path program = Workspace.distribution().resolve("bin/topoxy");
         List<String> line = new ArrayList<>(List.of(program.toString()));
         line.addAll(List.of(arguments));
         Path log = directory.resolve(arguments[0] + ".log");

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.topoxy.testkit.process.Workspace;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.topoxy.app.cli.Command;
 import dev.topoxy.app.cli.CommandException;
@@ -32,12 +33,10 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What a freshly installed proxy keeps if nobody has chosen its description store. */
-@Tag("long")
 class DefaultStoreIT {
 
     private static final String TOPOLOGY = """
@@ -60,7 +59,7 @@ class DefaultStoreIT {
 
     @BeforeEach
     void install() throws IOException {
-        Path distribution = Path.of(System.getProperty("topoxy.distribution"));
+        Path distribution = Workspace.distribution();
         Path bin = Files.createDirectory(home.resolve("bin"));
         Files.copy(distribution.resolve("bin/topoxy"), bin.resolve("topoxy"), StandardCopyOption.COPY_ATTRIBUTES);
         Files.createSymbolicLink(home.resolve("lib"), distribution.resolve("lib"));

@@ -36,12 +36,10 @@ import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
 import org.awaitility.Awaitility;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests a Kafka store whose broker is unavailable or rejects requests. */
-@Tag("long")
 class KafkaStoreFailuresIT {
 
     private static final Uuid FIRST = new Uuid(1, 1);

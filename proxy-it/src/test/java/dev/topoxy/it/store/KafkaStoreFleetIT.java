@@ -19,7 +19,6 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -35,12 +34,10 @@ import org.apache.kafka.streams.kstream.Consumed;
 import org.apache.kafka.streams.kstream.Named;
 import org.apache.kafka.streams.kstream.Produced;
 import org.awaitility.Awaitility;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests several proxy processes with a Kafka store. */
-@Tag("long")
 class KafkaStoreFleetIT {
 
     private static final int PUSHES = 1_000;
@@ -132,7 +129,6 @@ class KafkaStoreFleetIT {
 
     /** Runs twenty applications with two instances each, which use different proxies. */
     @Test
-    @Tag("heavy")
     void several_proxies_request_few_pushes_and_return_the_same_descriptions() throws Exception {
         ClusterSpec spec = ClusterSpec.of(KafkaArtifacts.V4_3).withNodes(1, 2, 3);
         List<ProxyProcess> proxies = new ArrayList<>();

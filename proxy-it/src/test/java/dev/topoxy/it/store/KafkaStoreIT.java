@@ -29,11 +29,9 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.awaitility.Awaitility;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests the stores of several proxies on topics of one broker. */
-@Tag("long")
 class KafkaStoreIT {
 
     private static final Uuid FIRST = new Uuid(1, 1);

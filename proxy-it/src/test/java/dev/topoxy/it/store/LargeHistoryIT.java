@@ -24,11 +24,9 @@ import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription;
 import org.awaitility.Awaitility;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The first release created topics for records of 8 MB, and did not limit the size of a history. */
-@Tag("long")
 class LargeHistoryIT {
 
     private static final String TOPIC = "store-large-history";

@@ -27,14 +27,12 @@ import java.util.concurrent.ExecutionException;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.MetadataResponseData;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * A broker leaves the address that the relay knows, while no application is connected that would find the new one. The
  * old address is a link. The bootstrap server advertises another listener of the same broker.
  */
-@Tag("long")
 class MovedBrokersIT {
 
     private final KafkaCluster cluster =

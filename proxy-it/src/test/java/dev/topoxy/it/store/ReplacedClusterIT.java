@@ -26,12 +26,10 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.common.config.ConfigResource;
 import org.awaitility.core.ThrowingRunnable;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests proxies whose topics disappear, at a broker that creates missing topics for any client that lets it. */
-@Tag("long")
 class ReplacedClusterIT {
 
     private static final Duration TIMEOUT = Duration.ofMinutes(3);

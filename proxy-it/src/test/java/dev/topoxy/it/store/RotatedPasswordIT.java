@@ -37,13 +37,11 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.event.Level;
 
 /** Replaces the password of Topoxy's own clients, on a broker that makes them log in again every few seconds. */
-@Tag("long")
 class RotatedPasswordIT {
 
     private static final String MECHANISM = "SCRAM-SHA-256";

@@ -45,13 +45,11 @@ import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription;
 import org.awaitility.Awaitility;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.event.Level;
 
 /** Tests the topics of a {@code kafka} store that other clusters and other releases use as well. */
-@Tag("long")
 class SharedStoreIT {
 
     private static final Uuid FIRST = new Uuid(1, 1);

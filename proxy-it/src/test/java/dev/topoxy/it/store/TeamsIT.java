@@ -51,12 +51,10 @@ import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Teams with topics of their own, and a viewer of all of them, on a broker with ACLs. */
-@Tag("long")
 class TeamsIT {
 
     private static final Uuid ID = new Uuid(1, 1);

@@ -40,14 +40,12 @@ import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests topics of a {@code kafka} store with records that Kafka's own consumer could not read in a proxy. */
-@Tag("long")
 class UnreadableRecordsIT {
 
     private static final Uuid FIRST = new Uuid(1, 1);

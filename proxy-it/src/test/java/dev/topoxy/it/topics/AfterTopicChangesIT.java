@@ -39,14 +39,12 @@ import org.apache.kafka.streams.StreamsBuilder;
 import org.apache.kafka.streams.kstream.Materialized;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Changes topics directly at the brokers, checks the cause that Topoxy names, and follows its advice. */
-@Tag("rest")
 @SuppressWarnings("NullAway.Init") // set by startProxy
 class AfterTopicChangesIT {
 

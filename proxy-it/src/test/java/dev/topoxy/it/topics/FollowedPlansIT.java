@@ -40,7 +40,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.assertj.core.api.SoftAssertions;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -50,8 +49,6 @@ import org.junit.jupiter.api.io.TempDir;
  * by side, because a classic application needs five minutes to find new partitions. {@code -Dtopoxy.plans=REGEX} selects
  * some by their id.
  */
-@Tag("rest")
-@Tag("heavy")
 class FollowedPlansIT {
 
     /** No multiple of the former size, so that keys also move between old partitions. */

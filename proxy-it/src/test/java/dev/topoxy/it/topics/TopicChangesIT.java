@@ -22,11 +22,9 @@ import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Confirms the predictions for all {@link TopicChanges}, and finds the users of topics. */
-@Tag("rest")
 class TopicChangesIT extends TopicChangeTrials {
 
     /** A broker that creates missing topics would hide the deletion of an output. */

@@ -1,4 +1,4 @@
-# Unit tests for promtool. MonitoringTest supplies the rule files, in which panel:TITLE records the query of a panel.
+# Unit tests for promtool. AlertRulesIT supplies the rule files, in which panel:TITLE records the query of a panel.
 rule_files: [alerts.yaml, panels.yaml]
 evaluation_interval: 15s
 tests:

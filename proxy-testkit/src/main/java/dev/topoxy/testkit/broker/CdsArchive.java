@@ -26,7 +26,7 @@ final class CdsArchive {
     static CdsArchive of(String version, String classPath) {
         String name = "broker-" + version;
         String key = Integer.toHexString((classPath + System.getProperty("java.vm.version")).hashCode());
-        Path directory = Workspace.target("kafka");
+        Path directory = Workspace.cache();
         Path archive = directory.resolve(name + "-" + key + ".jsa");
         return new CdsArchive(archive, directory.resolve(name + "-" + key + "." + System.nanoTime() + ".new"));
     }

@@ -10,7 +10,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.Arrays;
 
-/** Class paths of Kafka releases. {@link Maven} resolves them once, and {@code target/kafka} caches them. */
+/** Class paths of Kafka releases. {@link Maven} resolves them once, and {@link Workspace#cache} keeps them. */
 public final class KafkaArtifacts {
 
     /** The oldest supported release. Its brokers run with ZooKeeper. */
@@ -74,7 +74,7 @@ public final class KafkaArtifacts {
     }
 
     private static synchronized String resolve(String pom, String version, String prefix) {
-        Path remembered = Workspace.target("kafka").resolve(prefix + version + ".classpath");
+        Path remembered = Workspace.cache().resolve(prefix + version + ".classpath");
         try {
             if (Files.exists(remembered)) {
                 String classPath = Files.readString(remembered).strip();

@@ -35,7 +35,7 @@ final class TestKitJar {
             for (Class<?> each : CLASSES) {
                 crc.update(bytes(each));
             }
-            Path jar = Workspace.target("kafka").resolve("broker-main-" + Long.toHexString(crc.getValue()) + ".jar");
+            Path jar = Workspace.cache().resolve("broker-main-" + Long.toHexString(crc.getValue()) + ".jar");
             if (!Files.exists(jar)) {
                 Path fresh = Files.createTempFile(jar.getParent(), "broker-main", ".new");
                 write(fresh);

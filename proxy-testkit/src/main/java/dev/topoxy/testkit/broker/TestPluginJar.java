@@ -19,7 +19,7 @@ import javax.tools.ToolProvider;
 
 /**
  * A jar with a topology description plugin for the interface of Kafka 4.4, packaged as an operator would install it.
- * The group id selects its behaviour; see {@code src/test/plugin}.
+ * The group id selects its behaviour; see {@code proxy-testkit/src/main/plugin}.
  */
 public final class TestPluginJar {
 
@@ -34,14 +34,14 @@ public final class TestPluginJar {
     public static synchronized Path get() {
         return built(
                 CLASS_NAME,
-                Workspace.target("kafka").resolve("test-plugin.jar"),
+                Workspace.cache().resolve("test-plugin.jar"),
                 KafkaArtifacts.brokerClassPath(KafkaArtifacts.V4_4));
     }
 
-    /** Returns a jar with one class of {@code src/test/plugin}. Compiles it if its source is newer. */
+    /** Returns a jar with one class of {@code proxy-testkit/src/main/plugin}. Compiles it if its source is newer. */
     public static synchronized Path built(String className, Path jar, String classPath) {
         return built(
-                Workspace.module().resolve("src/test/plugin").resolve(className.replace('.', '/') + ".java"),
+                Workspace.kitFile("plugin").resolve(className.replace('.', '/') + ".java"),
                 jar,
                 classPath);
     }

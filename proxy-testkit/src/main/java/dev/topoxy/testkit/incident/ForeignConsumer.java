@@ -19,7 +19,7 @@ import java.util.stream.Stream;
 
 /**
  * A consumer that uses another library or framework than Kafka's own, in a process of its own. The programs are in {@code
- * src/test/clients}. Their arguments are the brokers, the group, the topics with commas between them, and the library's
+ * src/main/clients}. Their arguments are the brokers, the group, the topics with commas between them, and the library's
  * settings as JSON. Thread-safe.
  */
 final class ForeignConsumer {
@@ -27,7 +27,7 @@ final class ForeignConsumer {
     /** The value of a record at which the handler of kafkajs throws. */
     static final String POISON = "poison";
 
-    private static final Path PROGRAMS = Workspace.module().resolve("src/test/clients");
+    private static final Path PROGRAMS = Workspace.kitFile("clients");
 
     enum Library {
         LIBRDKAFKA,

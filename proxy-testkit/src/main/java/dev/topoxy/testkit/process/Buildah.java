@@ -109,7 +109,7 @@ public final class Buildah {
 
     private ChildJvm start(String name, String script) {
         List<String> line =
-                List.of("env", "-C", Workspace.module().resolve("..").toString(), "sh", "-e", "-c", script);
+                List.of("env", "-C", Workspace.root().toString(), "sh", "-e", "-c", script);
         return ChildJvm.startScript(name, line, environment(), directory.resolve(name + ".log"));
     }
 }

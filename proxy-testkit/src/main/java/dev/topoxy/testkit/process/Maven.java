@@ -62,7 +62,7 @@ public final class Maven {
         repository.ifPresent(path -> command.add("-Dmaven.repo.local=" + path));
         command.addAll(List.of("-f", pom.toString()));
         command.addAll(List.of(arguments));
-        Path log = Workspace.target("kafka").resolve("maven.log");
+        Path log = Workspace.cache().resolve("maven.log");
         try (FileChannel lockFile = FileChannel.open(log.resolveSibling("maven.lock"), CREATE, WRITE);
                 FileLock lock = lockFile.lock()) {
             Files.deleteIfExists(log);

@@ -2,7 +2,9 @@ package dev.topoxy.testkit.proxy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.topoxy.app.json.JsonRecords;
+import dev.topoxy.app.Topoxy;
 import dev.topoxy.testkit.process.ChildJvm;
+import dev.topoxy.testkit.process.Workspace;
 import dev.topoxy.testkit.process.Cleanup;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -31,9 +33,9 @@ public record AuditRun(int exitCode, String out, String err, Duration took) {
         long start = System.nanoTime();
         try (ChildJvm jvm = ChildJvm.start(new ChildJvm.Command(
                 "audit",
-                ProxyProcess.productClassPath(),
+                Workspace.distribution().resolve("lib/*").toString(),
                 List.of(JVM_OPTIONS.strip().split(" +", -1)),
-                ProxyProcess.MAIN_CLASS,
+                Topoxy.class.getName(),
                 args,
                 out,
                 err,

@@ -47,7 +47,7 @@ public final class ImageRuntime {
 
     /** Like {@link ProxyProcess#start(List, Map, String, Path)}. */
     public static ProxyProcess start(List<String> args, Map<String, String> environment, String listen, Path log) {
-        return start(Workspace.target("topoxy"), args, environment, listen, log);
+        return start(Workspace.distribution(), args, environment, listen, log);
     }
 
     /** Starts the given distribution, which may be that of another build. */
@@ -59,7 +59,7 @@ public final class ImageRuntime {
 
     /** Runs a command such as {@code doctor}, and returns all its output, followed by "exit" and its exit code. */
     public static String run(String command, List<String> args, Map<String, String> environment) throws IOException {
-        Path program = Workspace.target("topoxy");
+        Path program = Workspace.distribution();
         Path home = built(program).map(directory -> directory.resolve("topoxy")).orElse(program);
         List<String> line = new ArrayList<>(List.of(home.resolve("bin/topoxy").toString(), command));
         line.addAll(args);
@@ -72,7 +72,7 @@ public final class ImageRuntime {
 
     /** Returns the Java that the proxies run on, for a report. */
     public static String description() {
-        return built(Workspace.target("topoxy")).isPresent()
+        return built(Workspace.distribution()).isPresent()
                 ? "Java " + JAVA + " with the modules, options and shared classes of the image"
                 : "not the Java of the image, because JDK " + JAVA + " is not installed";
     }
@@ -84,7 +84,7 @@ public final class ImageRuntime {
 
     /** Returns these variables, and the one with which any {@code bin/topoxy} uses the Java of the image. */
     public static Map<String, String> environment(Map<String, String> others) {
-        return environment(Workspace.target("topoxy"), others);
+        return environment(Workspace.distribution(), others);
     }
 
     private static Map<String, String> environment(Path program, Map<String, String> others) {
@@ -96,7 +96,7 @@ public final class ImageRuntime {
     }
 
     private static synchronized Optional<Path> built(Path program) {
-        boolean isOwn = program.equals(Workspace.target("topoxy"));
+        boolean isOwn = program.equals(Workspace.distribution());
         Path directory = Workspace.target(isOwn ? "image-runtime" : "image-runtime-of-other-build");
         // Tests in other JVMs need it at the same time.
         try (FileChannel file = FileChannel.open(

@@ -2,7 +2,7 @@ package dev.topoxy.testkit.proxy;
 
 import dev.topoxy.app.testkit.FreePorts;
 import dev.topoxy.testkit.process.ChildJvm;
-import java.io.File;
+import dev.topoxy.testkit.process.Workspace;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -13,15 +13,10 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionTimeoutException;
 
-/**
- * The proxy in a child JVM. If the system property {@code topoxy.distribution} names an unpacked distribution, its
- * {@code bin/topoxy} is started. Otherwise, the main class is started with the class path of this JVM.
- */
+/** The proxy in a child JVM, started with the {@code bin/topoxy} of a distribution. */
 public final class ProxyProcess implements ProxyUnderTest {
 
     /**
@@ -35,11 +30,10 @@ public final class ProxyProcess implements ProxyUnderTest {
     /** The environment of a proxy with the smallest heap that Topoxy supports. Tests can fill its shares quickly. */
     public static final Map<String, String> SMALL_HEAP = Map.of(JVM_OPTIONS, "-Xmx64m -XX:MaxDirectMemorySize=256m");
 
-    static final String MAIN_CLASS = "dev.topoxy.app.Topoxy";
     /** Only for a proxy that hangs. On a loaded machine, the two seconds of CPU time for a start can take a minute. */
     private static final Duration START_TIMEOUT = Duration.ofMinutes(2);
 
-    private final Optional<Path> distribution;
+    private final Path distribution;
     private final List<String> args;
 
     private final Map<String, String> environment;
@@ -48,7 +42,7 @@ public final class ProxyProcess implements ProxyUnderTest {
     private ChildJvm jvm;
 
     private ProxyProcess(
-            Optional<Path> distribution, List<String> args, Map<String, String> environment, String listen, Path log) {
+            Path distribution, List<String> args, Map<String, String> environment, String listen, Path log) {
         this.distribution = distribution;
 
         this.args = List.copyOf(args);
@@ -88,9 +82,7 @@ public final class ProxyProcess implements ProxyUnderTest {
     /** Like {@link #start(List, Map, String, Path)}, but starts another build if its unpacked distribution is given. */
     public static ProxyProcess start(
             Optional<Path> otherBuild, List<String> args, Map<String, String> environment, String listen, Path log) {
-        Optional<Path> distribution = otherBuild.or(() -> Optional.ofNullable(System.getProperty("topoxy.distribution"))
-                .filter(home -> !home.isEmpty())
-                .map(Path::of));
+        Path distribution = otherBuild.orElseGet(Workspace::distribution);
         ProxyProcess proxy = new ProxyProcess(distribution, args, environment, listen, log);
 
         proxy.awaitAccepting();
@@ -100,13 +92,8 @@ public final class ProxyProcess implements ProxyUnderTest {
     private ChildJvm launch() {
         // The options of a test add to those that the build sets for all proxies.
         String added = System.getenv().getOrDefault(JVM_OPTIONS, "") + " " + environment.getOrDefault(JVM_OPTIONS, "");
-        if (distribution.isEmpty()) {
-            String options = "-XX:+UseSerialGC -Xms16m -Xmx1g " + added;
-            return ChildJvm.start(new ChildJvm.Command(
-                    "proxy", productClassPath(), List.of(options.strip().split(" +", -1)), MAIN_CLASS, args, log));
-        }
         List<String> line =
-                new ArrayList<>(List.of(distribution.get().resolve("bin/topoxy").toString()));
+                new ArrayList<>(List.of(distribution.resolve("bin/topoxy").toString()));
         line.addAll(args);
         Map<String, String> variables = new LinkedHashMap<>(Map.of("JAVA_HOME", System.getProperty("java.home")));
         // Proxies that share a distribution would share the directory of its default store.
@@ -114,14 +101,6 @@ public final class ProxyProcess implements ProxyUnderTest {
         variables.putAll(environment);
         variables.put(JVM_OPTIONS, added);
         return ChildJvm.startScript("proxy", line, variables, log);
-    }
-
-    /** Returns the class path of this JVM without test dependencies. */
-    static String productClassPath() {
-        return Stream.of(System.getProperty("java.class.path").split(File.pathSeparator, -1))
-                .filter(part -> Stream.of("test-classes", "kafka-streams", "rocksdb", "junit", "surefire")
-                        .noneMatch(part::contains))
-                .collect(Collectors.joining(File.pathSeparator));
     }
 
     private void awaitAccepting() {

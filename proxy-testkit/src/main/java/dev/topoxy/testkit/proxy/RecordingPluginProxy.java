@@ -15,7 +15,7 @@ import java.util.Objects;
 
 /**
  * A proxy with a plugin for its plugin interface, loaded from a jar in the plugins directory. The plugin records its
- * calls; see {@code src/test/plugin}.
+ * calls; see {@code proxy-testkit/src/main/plugin}.
  */
 public final class RecordingPluginProxy implements ProxyUnderTest {
 

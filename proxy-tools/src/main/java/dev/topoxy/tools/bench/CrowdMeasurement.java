@@ -1,5 +1,6 @@
 package dev.topoxy.tools.bench;
 
+import dev.topoxy.testkit.process.Workspace;
 import dev.topoxy.app.testkit.FreePorts;
 import dev.topoxy.testkit.broker.BrokerSasl;
 import dev.topoxy.testkit.broker.ClusterSpec;
@@ -82,7 +83,7 @@ final class CrowdMeasurement {
                 .withJvmArgs(List.of("-Xmx1g", "-XX:+UseG1GC"))
                 // With the default of 50, the time would be that of TCP's retransmissions.
                 .withProperty("socket.listen.backlog.size", String.valueOf(CLIENTS));
-        Path own = Path.of(System.getProperty("topoxy.distribution", ""));
+        Path own = Workspace.distribution();
         List<Gateway> gateways = new ArrayList<>();
         ExecutorService threads = Executors.newFixedThreadPool(CLIENTS);
         try (KafkaCluster cluster = KafkaCluster.start(spec)) {

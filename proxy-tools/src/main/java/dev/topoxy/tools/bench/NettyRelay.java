@@ -36,13 +36,13 @@ final class NettyRelay {
 
     /** Starts the relay with the libraries of the distribution, and with the Java options of a gateway. */
     static BenchRoute start(int port, String tcpBroker, Path pem, Path directory) {
-        Path lib = Workspace.target("topoxy").resolve("lib");
+        Path lib = Workspace.distribution().resolve("lib");
         String command = "'%s' '@%s' '-Djava.library.path=%s' -cp '%s' %s {port} %d '%s'"
                 .formatted(
                         Path.of(System.getProperty("java.home"), "bin", "java"),
                         lib.resolve("options/default"),
                         lib.resolve("native"),
-                        lib.resolve("*") + File.pathSeparator + Workspace.target("test-classes"),
+                        lib.resolve("*") + File.pathSeparator + Workspace.target("classes"),
                         NettyRelay.class.getName(),
                         Utils.getPort(tcpBroker),
                         pem);

@@ -58,7 +58,7 @@ record Options(
                                 {broker}          broker listener that advertises the broker's address
                                 {tcp-broker}      broker listener that advertises {listen}
           --baseline DIR        adds the distribution of Topoxy in DIR to the comparison
-          --out DIR             directory for latest.md and latest.csv (default: proxy-app/target/bench)
+          --out DIR             directory for latest.md and latest.csv (default: proxy-tools/target/bench)
         Existing results of other workloads are kept.
         """.formatted(String.join(", ", Workloads.names()));
 

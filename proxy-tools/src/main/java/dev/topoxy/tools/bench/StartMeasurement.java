@@ -124,7 +124,7 @@ final class StartMeasurement {
     }
 
     private List<Subject> subjects() {
-        Path own = Path.of(System.getProperty("topoxy.distribution", ""));
+        Path own = Workspace.distribution();
         List<Subject> subjects = new ArrayList<>();
         for (Setup setup : Setup.values()) {
             subjects.add(new Subject("Topoxy", own, setup));
@@ -200,7 +200,7 @@ final class StartMeasurement {
         List<String> line = List.of(
                 jdk.resolve("bin/java").toString(),
                 "-cp",
-                Workspace.module().resolve("target/test-classes").toString(),
+                Workspace.target("classes").toString(),
                 EmptyMain.class.getName());
         try (ChildJvm jvm = ChildJvm.startScript(
                 "empty main", line, Map.of(), testbed.directory().resolve("start.log"))) {

@@ -1,5 +1,6 @@
 package dev.topoxy.tools.bench;
 
+import dev.topoxy.testkit.process.Workspace;
 import dev.topoxy.app.testkit.FreePorts;
 import dev.topoxy.testkit.proxy.ImageRuntime;
 import dev.topoxy.testkit.proxy.ProxyProcess;
@@ -33,7 +34,7 @@ record TopoxyVariant(String name, Path distribution, String profile, boolean mon
 
     /** Returns the distribution of this build. */
     static Path built() {
-        return Path.of(System.getProperty("topoxy.distribution"));
+        return Workspace.distribution();
     }
 
     String fileName() {

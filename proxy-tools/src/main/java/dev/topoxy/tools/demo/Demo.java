@@ -33,7 +33,7 @@ final class Demo {
     private static final String SHOP = "shop";
     private static final String INVOICES = "invoices";
     private static final Path EXAMPLES =
-            Workspace.module().resolveSibling("examples").resolve("shop");
+            Workspace.root().resolve("examples").resolve("shop");
 
     /** Relative to the root of the repository, in which {@code ./demo} starts this class. */
     private static final String RESOURCES = "proxy-app/src/main/resources";

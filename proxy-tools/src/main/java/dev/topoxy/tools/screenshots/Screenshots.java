@@ -22,7 +22,7 @@ final class Screenshots {
     private static final Duration HISTORY = Duration.ofSeconds(210);
     private static final Duration TIMEOUT = Duration.ofMinutes(6);
     private static final Pattern SHOP_IS_BEHIND = Pattern.compile("Open (http\\S+/)#/demo/applications/shop");
-    private static final Path PICTURES = Workspace.module().resolveSibling("docs/images");
+    private static final Path PICTURES = Workspace.root().resolve("docs/images");
 
     private final Browser browser;
     private final String page;

@@ -13,7 +13,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -21,7 +20,6 @@ import org.junit.jupiter.api.io.TempDir;
  * A day in seven minutes. Its stories run side by side at a gateway with a viewer, and at a gateway without a store. Each
  * gateway has a bystander. Then the broker dies. {@code -Dtopoxy.day=crash|outage} plays only the stories that match.
  */
-@Tag("long")
 class ScriptedDayIT {
 
     private static final Pattern SELECTED = Pattern.compile(System.getProperty("topoxy.day", ""));

@@ -4,11 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.topoxy.testkit.process.Workspace;
 import java.util.List;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Plays the scenarios that {@link ConformanceIT} leaves out because they wait for a minute. */
-@Tag("long")
 class BackoffConformanceIT {
 
     @Test

@@ -2,10 +2,8 @@ package dev.topoxy.it.kip1331.conformance;
 
 import dev.topoxy.testkit.process.Workspace;
 import java.util.List;
-import org.junit.jupiter.api.Tag;
 
 /** Checks that the coordinator needs no monitor to respond like a native broker. */
-@Tag("long")
 class UnmonitoredConformanceIT extends ConformanceIT {
 
     @Override

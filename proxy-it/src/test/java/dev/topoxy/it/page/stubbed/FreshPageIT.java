@@ -13,17 +13,15 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Everything on the page follows the facts, or is marked as stale. */
-@Tag("rest")
 class FreshPageIT extends StubbedPage {
 
-    private static final Path PAGE = Path.of("src/main/resources/dev/topoxy/page");
+    private static final Path PAGE = Path.of("../proxy-app/src/main/resources/dev/topoxy/page");
     private static final String STATUS = ".live .text";
     private static final String CHECK_DELETION = ".topic-change button[type=button]";
 

@@ -17,11 +17,9 @@ import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The steps towards more partitions in the panel of a topic. */
-@Tag("rest")
 class GrowthPlanPageIT extends StubbedPage {
 
     private final StubbedTopics brokers = new StubbedTopics();

@@ -16,11 +16,9 @@ import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescri
 import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription.Source;
 import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription.Subtopology;
 import org.awaitility.Awaitility;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The search, the outline, menus and messages of the page, and its layout on a phone. */
-@Tag("rest")
 class PageControlsIT extends StubbedPage {
 
     private static final String SCALE = "document.querySelector('.canvas > g').getCTM().a";

@@ -15,13 +15,11 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import org.apache.kafka.common.Uuid;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The page during a deployment, in an outage of the brokers, and after a restart of the proxy. */
-@Tag("rest")
 class PageInIncidentsIT extends StubbedPage {
 
     private static final String MEMBER = """

@@ -14,11 +14,9 @@ import java.util.Optional;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatResponseData;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Pastes a wrong topology on the page, and withdraws it. */
-@Tag("rest")
 class WithdrawPageIT extends StubbedPage {
 
     @BeforeEach

@@ -42,7 +42,6 @@ import javax.net.ssl.SSLSocket;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DynamicTest;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
@@ -53,7 +52,6 @@ import org.junit.jupiter.api.io.TempDir;
  * unless the row says why the proxy is worse. Most rows run at the same time, because they mostly wait.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@Tag("long")
 class DirectOrProxiedIT {
 
     /** The JDK enables it by default, and BoringSSL does not know it. */

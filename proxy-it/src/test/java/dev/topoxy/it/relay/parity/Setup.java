@@ -130,7 +130,7 @@ final class Setup {
     /** Starts a command of {@code bin/topoxy}, on the same Java and with the same host names as the proxy. */
     ChildJvm startCommand(List<String> arguments, Path log) {
         List<String> line = new ArrayList<>(
-                List.of(Workspace.target("topoxy").resolve("bin/topoxy").toString()));
+                List.of(Workspace.distribution().resolve("bin/topoxy").toString()));
         line.addAll(arguments);
         return ChildJvm.startScript(arguments.get(0), line, ImageRuntime.environment(environment()), log);
     }
