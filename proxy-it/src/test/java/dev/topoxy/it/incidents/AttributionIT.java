@@ -11,7 +11,7 @@ import dev.topoxy.testkit.broker.KafkaArtifacts;
 import dev.topoxy.testkit.incident.ProxyApi;
 import dev.topoxy.testkit.incident.Scene;
 import dev.topoxy.testkit.incident.Setup;
-import dev.topoxy.testkit.incident.Stage;
+import dev.topoxy.testkit.incident.IncidentStage;
 import dev.topoxy.testkit.process.Workspace;
 import java.time.Duration;
 import java.util.List;
@@ -42,7 +42,7 @@ class AttributionIT {
 
     @Test
     void an_application_gets_its_own_errors_and_other_clients_with_its_name_are_listed_as_rejected() throws Exception {
-        try (Stage stage = new Stage(CLUSTER, Map.of(), Workspace.target("attribution"));
+        try (IncidentStage stage = new IncidentStage(CLUSTER, Map.of(), Workspace.target("attribution"));
                 Scene shop = new Scene(stage, "shop", Setup.CLASSIC.secured())) {
             stage.admin
                     .createAcls(List.of(allowAll(ResourceType.TOPIC), allowAll(ResourceType.GROUP)))

@@ -11,7 +11,7 @@ import dev.topoxy.testkit.incident.ForeignConsumer.Library;
 import dev.topoxy.testkit.incident.ProxyApi;
 import dev.topoxy.testkit.incident.Scene;
 import dev.topoxy.testkit.incident.Setup;
-import dev.topoxy.testkit.incident.Stage;
+import dev.topoxy.testkit.incident.IncidentStage;
 import dev.topoxy.testkit.process.Workspace;
 import java.time.Duration;
 import java.util.HashSet;
@@ -30,8 +30,8 @@ import org.junit.jupiter.api.TestInstance;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class OtherConsumersIT {
 
-    private final Stage stage =
-            new Stage(ClusterSpec.of(KafkaArtifacts.V4_3), Map.of(), Workspace.target("other-consumers"));
+    private final IncidentStage stage =
+            new IncidentStage(ClusterSpec.of(KafkaArtifacts.V4_3), Map.of(), Workspace.target("other-consumers"));
     private final ProxyApi api = stage.proxies(Setup.Route.PROXY).get(0).api();
 
     @AfterAll

@@ -17,7 +17,7 @@ import dev.topoxy.testkit.incident.Proxy;
 import dev.topoxy.testkit.incident.ProxyApi;
 import dev.topoxy.testkit.incident.Scene;
 import dev.topoxy.testkit.incident.Setup;
-import dev.topoxy.testkit.incident.Stage;
+import dev.topoxy.testkit.incident.IncidentStage;
 import dev.topoxy.testkit.process.Workspace;
 import dev.topoxy.testkit.proxy.ProxyProcess;
 import java.io.IOException;
@@ -63,7 +63,7 @@ class SilentLossIT {
     private final ExecutorService scripts = Executors.newCachedThreadPool();
 
     @SuppressWarnings("NullAway.Init")
-    private Stage stage;
+    private IncidentStage stage;
 
     @FunctionalInterface
     private interface Script {
@@ -72,7 +72,7 @@ class SilentLossIT {
 
     @BeforeAll
     void start() throws IOException {
-        stage = new Stage(
+        stage = new IncidentStage(
                 ClusterSpec.of(KafkaArtifacts.V4_3)
                         .withProperty("offsets.retention.minutes", "1")
                         .withProperty("offsets.retention.check.interval.ms", "2000"),

@@ -2,7 +2,7 @@ package dev.topoxy.it.records;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.topoxy.testkit.topics.Platform;
+import dev.topoxy.testkit.topics.TopicChangePlatform;
 import dev.topoxy.testkit.topics.Shape;
 import dev.topoxy.testkit.topics.Shape.Logic;
 import dev.topoxy.testkit.topics.Shape.Route;
@@ -27,7 +27,7 @@ class TwinsIT {
                 new Change("streams", "a", 2, Twist.NONE),
                 new Change("streams", "a", 2, Twist.STARTS_AT_LATEST));
 
-        try (Platform platform = new Platform(directory)) {
+        try (TopicChangePlatform platform = new TopicChangePlatform(directory)) {
             List<Outcome> outcomes = new TwinTrial(
                             platform, platform.start("gateway", "memory", ""), "twins", latestValues, changes)
                     .play();

@@ -1,6 +1,6 @@
 package dev.topoxy.it.topics;
 
-import static dev.topoxy.testkit.topics.Platform.patiently;
+import static dev.topoxy.testkit.topics.TopicChangePlatform.patiently;
 import static dev.topoxy.testkit.topics.Shape.Logic.COPY;
 import static dev.topoxy.testkit.topics.Shape.Logic.COUNT;
 import static dev.topoxy.testkit.topics.Shape.Logic.FOREIGN_KEY_JOIN;
@@ -24,7 +24,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.topoxy.testkit.process.OperatorShell;
 import dev.topoxy.testkit.topics.Edits;
 import dev.topoxy.testkit.topics.Feed;
-import dev.topoxy.testkit.topics.Platform;
+import dev.topoxy.testkit.topics.TopicChangePlatform;
 import dev.topoxy.testkit.topics.Shape;
 import dev.topoxy.testkit.topics.ShapeApp;
 import java.nio.file.Path;
@@ -105,8 +105,8 @@ class FollowedPlansIT {
     @Test
     @Timeout(value = 25, unit = TimeUnit.MINUTES)
     void the_printed_steps_alone_give_right_results(@TempDir Path directory) throws Exception {
-        try (Platform platform = new Platform(directory)) {
-            Platform.Proxy gateway = platform.start("gateway", "memory", ALLOW);
+        try (TopicChangePlatform platform = new TopicChangePlatform(directory)) {
+            TopicChangePlatform.Proxy gateway = platform.start("gateway", "memory", ALLOW);
             var shell = new OperatorShell(directory, Map.of("BOOTSTRAP_SERVERS", platform.cluster.bootstrap()));
             for (String protocol : List.of("classic", "streams")) {
                 for (Case each : CASES) {
@@ -150,12 +150,12 @@ class FollowedPlansIT {
 
     /** Two instances with RocksDB and exactly-once, each with its sidecar. The user asks a viewer, and runs Kafka's tools. */
     private static void followInFleet(Path directory) throws Exception {
-        try (Platform platform = new Platform(directory)) {
+        try (TopicChangePlatform platform = new TopicChangePlatform(directory)) {
             List<String> sidecars = new ArrayList<>();
             for (int i = 0; i < 2; i++) {
                 sidecars.add(platform.start("sidecar", "kafka", ALLOW).bootstrap);
             }
-            Platform.Proxy viewer = platform.start("viewer", "kafka", "");
+            TopicChangePlatform.Proxy viewer = platform.start("viewer", "kafka", "");
             Case count = new Case("fleet", Shape.of(STREAM, DIRECT, COUNT).named());
             ShapeApp app = new ShapeApp("plan.fleet", count.shape, "streams", sidecars);
             app.settings.putAll(Map.of("default.dsl.store", "rocksDB", "processing.guarantee", "exactly_once_v2"));
@@ -165,7 +165,7 @@ class FollowedPlansIT {
     }
 
     private static void follow(
-            Platform platform, Platform.Proxy proxy, ShapeApp app, Case subject, PlanFollower.Shell shell) {
+            TopicChangePlatform platform, TopicChangePlatform.Proxy proxy, ShapeApp app, Case subject, PlanFollower.Shell shell) {
         platform.createTopicsOf(app);
         try (app;
                 Feed feed = new Feed(app.shape, platform.cluster.bootstrap(), List.of(app.id))) {
@@ -213,7 +213,7 @@ class FollowedPlansIT {
     }
 
     /** Does what a call of {@code kafka-topics.sh} asks for, and saves the start of a JVM. */
-    private static void applyWithoutTool(Platform platform, String line) throws Exception {
+    private static void applyWithoutTool(TopicChangePlatform platform, String line) throws Exception {
         Matcher call = TOPICS_TOOL.matcher(line);
         assertThat(call.matches()).as(line).isTrue();
         if (call.group(1).equals("create")) {

@@ -1,13 +1,13 @@
 package dev.topoxy.it.topics;
 
-import static dev.topoxy.testkit.topics.Platform.patiently;
+import static dev.topoxy.testkit.topics.TopicChangePlatform.patiently;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.topoxy.testkit.topics.Conditions;
 import dev.topoxy.testkit.topics.Feed;
-import dev.topoxy.testkit.topics.Platform;
-import dev.topoxy.testkit.topics.Platform.Answer;
+import dev.topoxy.testkit.topics.TopicChangePlatform;
+import dev.topoxy.testkit.topics.TopicChangePlatform.Answer;
 import dev.topoxy.testkit.topics.ShapeApp;
 import java.io.IOException;
 import java.time.Duration;
@@ -35,7 +35,7 @@ final class PlanFollower {
         void paste(String line) throws Exception;
     }
 
-    private final Platform.Proxy proxy;
+    private final TopicChangePlatform.Proxy proxy;
     private final Shell shell;
     private final ShapeApp app;
     private final Feed feed;
@@ -47,7 +47,7 @@ final class PlanFollower {
     private final List<String> kinds = new ArrayList<>();
     private boolean areProducersStopped;
 
-    PlanFollower(Platform.Proxy proxy, Shell shell, ShapeApp app, Feed feed) {
+    PlanFollower(TopicChangePlatform.Proxy proxy, Shell shell, ShapeApp app, Feed feed) {
         this.proxy = proxy;
         this.shell = shell;
         this.app = app;

@@ -121,7 +121,7 @@ public final class IncidentSuite {
         if (incidents.isEmpty()) {
             return List.of();
         }
-        try (Stage stage = stage(CLUSTER, directory)) {
+        try (IncidentStage stage = stage(CLUSTER, directory)) {
             stage.admin
                     .createAcls(Stream.of(ResourceType.TOPIC, ResourceType.GROUP, ResourceType.TRANSACTIONAL_ID)
                             .map(IncidentSuite::allowAll)
@@ -140,15 +140,15 @@ public final class IncidentSuite {
 
     private Outcome playOnOwnCluster(Incident incident) {
         ClusterSpec cluster = incident.setup().ownBrokers() == 1 ? ONE_BROKER : THREE_BROKERS;
-        try (Stage stage = stage(cluster, Files.createDirectories(directory.resolve(incident.name())))) {
+        try (IncidentStage stage = stage(cluster, Files.createDirectories(directory.resolve(incident.name())))) {
             return play(stage, incident);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
     }
 
-    private Stage stage(ClusterSpec cluster, Path logs) {
-        Stage stage = new Stage(cluster, Map.of(), logs);
+    private IncidentStage stage(ClusterSpec cluster, Path logs) {
+        IncidentStage stage = new IncidentStage(cluster, Map.of(), logs);
         if (records) {
             stage.startRecording();
         }
@@ -165,7 +165,7 @@ public final class IncidentSuite {
                 new AccessControlEntry("User:" + Scene.USER, "*", AclOperation.ALL, AclPermissionType.ALLOW));
     }
 
-    private static Outcome play(Stage stage, Incident incident) {
+    private static Outcome play(IncidentStage stage, Incident incident) {
         String name = incident.name() + " (" + incident.setup() + ")";
         try (Scene scene = new Scene(stage, incident.name(), incident.setup(), incident.bound())) {
             Optional<AssertionError> failure = Optional.empty();

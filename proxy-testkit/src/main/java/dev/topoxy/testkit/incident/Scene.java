@@ -45,7 +45,7 @@ import org.apache.kafka.streams.state.Stores;
 import org.awaitility.Awaitility;
 
 /**
- * One application on a {@link Stage}, with its topics and its input. The script of an incident acts on it. The name of each
+ * One application on an {@link IncidentStage}, with its topics and its input. The script of an incident acts on it. The name of each
  * of its topics ends with a dot and the application's name, or starts with that name and a hyphen.
  */
 final class Scene implements AutoCloseable {
@@ -59,7 +59,7 @@ final class Scene implements AutoCloseable {
     /** Time for which a proxy may restart, or be too busy to answer. */
     private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(60);
 
-    final Stage stage;
+    final IncidentStage stage;
     final Setup setup;
     final String name;
     final String input;
@@ -81,7 +81,7 @@ final class Scene implements AutoCloseable {
     private final Optional<Recorder> recorder;
     private List<Proxy> proxies;
 
-    Scene(Stage stage, String name, Setup setup) throws IOException {
+    Scene(IncidentStage stage, String name, Setup setup) throws IOException {
         this(stage, name, setup, Incident.SOON);
     }
 
@@ -90,7 +90,7 @@ final class Scene implements AutoCloseable {
      *
      * @param bound promised time from the evidence of a fault to its diagnosis
      */
-    Scene(Stage stage, String name, Setup setup, Duration bound) throws IOException {
+    Scene(IncidentStage stage, String name, Setup setup, Duration bound) throws IOException {
         this.stage = stage;
         this.setup = setup;
         this.name = name;

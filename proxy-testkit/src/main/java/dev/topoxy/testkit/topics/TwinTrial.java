@@ -1,10 +1,10 @@
 package dev.topoxy.testkit.topics;
 
-import static dev.topoxy.testkit.topics.Platform.happensWithin;
-import static dev.topoxy.testkit.topics.Platform.patiently;
+import static dev.topoxy.testkit.topics.TopicChangePlatform.happensWithin;
+import static dev.topoxy.testkit.topics.TopicChangePlatform.patiently;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.topoxy.testkit.topics.Platform.Answer;
+import dev.topoxy.testkit.topics.TopicChangePlatform.Answer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -85,13 +85,13 @@ final class TwinTrial {
         }
     }
 
-    private final Platform platform;
-    private final Platform.Proxy gateway;
+    private final TopicChangePlatform platform;
+    private final TopicChangePlatform.Proxy gateway;
     private final Shape shape;
     private final ShapeApp twin;
     private final Map<ShapeApp, Change> changes = new LinkedHashMap<>();
 
-    TwinTrial(Platform platform, Platform.Proxy gateway, String name, Shape shape, List<Change> planned) {
+    TwinTrial(TopicChangePlatform platform, TopicChangePlatform.Proxy gateway, String name, Shape shape, List<Change> planned) {
         this.platform = platform;
         this.gateway = gateway;
         this.shape = shape;

@@ -15,7 +15,7 @@ import dev.topoxy.testkit.incident.Proxy;
 import dev.topoxy.testkit.incident.Scene;
 import dev.topoxy.testkit.incident.Setup;
 import dev.topoxy.testkit.incident.Setup.Route;
-import dev.topoxy.testkit.incident.Stage;
+import dev.topoxy.testkit.incident.IncidentStage;
 import dev.topoxy.testkit.process.ChildJvm;
 import dev.topoxy.testkit.process.Workspace;
 import java.io.IOException;
@@ -58,7 +58,7 @@ final class OrdinaryLife implements AutoCloseable {
     private record Event(String name, Action action) {}
 
     private final Optional<FakeClock> clock;
-    private final Stage stage;
+    private final IncidentStage stage;
     private final List<Scene> scenes = new ArrayList<>();
 
     /** The applications with several instances. */
@@ -73,7 +73,7 @@ final class OrdinaryLife implements AutoCloseable {
     /** Starts the cluster. Logs and what the API shows go to the directory. */
     private OrdinaryLife(Path directory, Optional<FakeClock> clock) {
         this.clock = clock;
-        stage = new Stage(CLUSTER, clock.map(FakeClock::environment).orElse(Map.of()), directory);
+        stage = new IncidentStage(CLUSTER, clock.map(FakeClock::environment).orElse(Map.of()), directory);
     }
 
     public static void main(String[] args) throws Exception {

@@ -2,7 +2,7 @@ package dev.topoxy.tools.twins;
 
 import dev.topoxy.testkit.process.Cleanup;
 import dev.topoxy.testkit.process.Workspace;
-import dev.topoxy.testkit.topics.Platform;
+import dev.topoxy.testkit.topics.TopicChangePlatform;
 import dev.topoxy.testkit.topics.Shape;
 import dev.topoxy.testkit.topics.TwinTrial;
 import dev.topoxy.testkit.topics.TwinTrial.Change;
@@ -39,8 +39,8 @@ final class Twins {
         ExecutorService pool = Executors.newFixedThreadPool(Integer.parseInt(args[2]));
         List<Outcome> outcomes = new ArrayList<>();
         int unplayed = 0;
-        try (Platform platform = new Platform(Cleanup.temporaryDirectory("topoxy-twins-"))) {
-            Platform.Proxy gateway = platform.start("gateway", "memory", "");
+        try (TopicChangePlatform platform = new TopicChangePlatform(Cleanup.temporaryDirectory("topoxy-twins-"))) {
+            TopicChangePlatform.Proxy gateway = platform.start("gateway", "memory", "");
             List<Future<List<Outcome>>> trials = new ArrayList<>();
             for (int seed = first; seed < first + Integer.parseInt(args[1]); seed++) {
                 TwinTrial trial = generate(platform, gateway, seed);
@@ -59,7 +59,7 @@ final class Twins {
         System.exit(judge(outcomes, unplayed) ? 0 : 1);
     }
 
-    private static TwinTrial generate(Platform platform, Platform.Proxy gateway, int seed) {
+    private static TwinTrial generate(TopicChangePlatform platform, TopicChangePlatform.Proxy gateway, int seed) {
         // The first numbers of neighboring seeds are alike.
         Random random = new Random(new Random(seed).nextLong());
         Shape shape = Shape.generate(random);

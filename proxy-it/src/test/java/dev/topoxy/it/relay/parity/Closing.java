@@ -19,7 +19,7 @@ record Closing(Duration directly, Duration proxied, boolean wasAskedForMetrics) 
     private static final int TIMEOUT_SECONDS = 300;
 
     /** Runs the application with this version of Kafka Streams, on the topics of the producers. */
-    static Closing measure(String version, Stage stage, Stage.Producers topics) throws IOException {
+    static Closing measure(String version, FaultStage stage, FaultStage.Producers topics) throws IOException {
         Path directory = stage.newDirectory();
         try (ChildJvm jvm = ChildJvm.start(new ChildJvm.Command(
                 "Streams " + version,
@@ -35,7 +35,7 @@ record Closing(Duration directly, Duration proxied, boolean wasAskedForMetrics) 
                         topics.proxied(),
                         stage.bootstrapServers(),
                         stage.proxyAddress()),
-                Setup.log("closing-" + version)))) {
+                SharedSetup.log("closing-" + version)))) {
             assertThat(jvm.exitCode(TIMEOUT_SECONDS)).as(jvm::logTail).isZero();
         }
         List<String[]> lines = Files.readAllLines(directory.resolve(ClosingMain.RESULT)).stream()

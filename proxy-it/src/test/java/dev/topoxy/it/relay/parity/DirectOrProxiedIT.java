@@ -18,7 +18,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.topoxy.core.address.BrokerProblem;
 import dev.topoxy.it.relay.parity.Fault.Outcome;
-import dev.topoxy.it.relay.parity.Stage.Producers;
+import dev.topoxy.it.relay.parity.FaultStage.Producers;
 import dev.topoxy.testkit.broker.KafkaArtifacts;
 import dev.topoxy.testkit.proxy.CommandScreen;
 import java.io.IOException;
@@ -77,7 +77,7 @@ class DirectOrProxiedIT {
     private static final Pattern ROWS = Pattern.compile(System.getProperty("topoxy.faults", ""));
 
     private final ExecutorService threads = Executors.newCachedThreadPool();
-    private Setup setup;
+    private SharedSetup setup;
 
     private List<Fault> faults() {
         Certificates certificates = setup.certificates();
@@ -176,7 +176,7 @@ class DirectOrProxiedIT {
                             failOver(stage);
                             Producers next = stage.start();
                             assertThat(stage.awaitFailover(next)).isLessThan(MAX_EXTRA_PAUSE);
-                            Stage.awaitThat("the store's topic in the new cluster", stage::isStoreInNewCluster);
+                            FaultStage.awaitThat("the store's topic in the new cluster", stage::isStoreInNewCluster);
                             return next;
                         })
                         .withKafkaStore(),
@@ -209,7 +209,7 @@ class DirectOrProxiedIT {
                         .withKafkaStore(),
                 new Fault("the primary is down until the store has started on a standby with the same id", stage -> {
                             stage.at(NEW, stage.newCluster());
-                            Stage.awaitThat("the store's topic in the standby", stage::isStoreInNewCluster);
+                            FaultStage.awaitThat("the store's topic in the standby", stage::isStoreInNewCluster);
                             stage.at(OLD, stage.oldCluster());
                             return stage.startAndAwait();
                         })
@@ -388,7 +388,7 @@ class DirectOrProxiedIT {
                         .timed());
     }
 
-    private static Producers closeEachVersion(Stage stage) throws Exception {
+    private static Producers closeEachVersion(FaultStage stage) throws Exception {
         stage.at(OLD, stage.oldCluster());
         Producers producers = stage.startAndAwait();
         for (String version : CLOSING_VERSIONS.split(",", -1)) {
@@ -406,7 +406,7 @@ class DirectOrProxiedIT {
     }
 
     /** Points the bootstrap address at the new cluster, and returns new producers. The running ones must stay. */
-    private static Producers startAfterSwitch(Stage stage) throws Exception {
+    private static Producers startAfterSwitch(FaultStage stage) throws Exception {
         Front bootstrap = stage.at(BOOTSTRAP, stage.oldCluster());
         bothClusters(stage);
         Producers running = stage.startAndAwait();
@@ -421,9 +421,9 @@ class DirectOrProxiedIT {
      * Checks that new producers reach neither cluster through the proxy, and that each gateway says so. Then stops the old
      * cluster, which lets them all into the new one, where the direct producers are.
      */
-    private void assertWaitUntilStopOf(Front old, Stage stage, List<Producers> next) throws Exception {
+    private void assertWaitUntilStopOf(Front old, FaultStage stage, List<Producers> next) throws Exception {
         for (Producers each : next) {
-            Stage.awaitThat("records of " + each, () -> stage.isInNewCluster(each.direct()));
+            FaultStage.awaitThat("records of " + each, () -> stage.isInNewCluster(each.direct()));
         }
         // Each takes over a second, which is how long a gateway waits before it looks for its cluster.
         for (int i = 0; i < 4; i++) {
@@ -444,13 +444,13 @@ class DirectOrProxiedIT {
     }
 
     /** Makes both clusters reachable at the addresses that they advertise. Returns the old one's. */
-    private static Front bothClusters(Stage stage) throws IOException {
+    private static Front bothClusters(FaultStage stage) throws IOException {
         stage.at(NEW, stage.newCluster());
         return stage.at(OLD, stage.oldCluster());
     }
 
     /** Drops all packets to the old cluster, and points its name at the new one. Returns the running producers. */
-    private static Producers failOver(Stage stage) throws Exception {
+    private static Producers failOver(FaultStage stage) throws Exception {
         Front bootstrap = stage.at(BOOTSTRAP, stage.oldCluster());
         Front old = bothClusters(stage);
         // The Java client only returns to its bootstrap servers if it needs metadata while it backs off from all
@@ -481,14 +481,14 @@ class DirectOrProxiedIT {
         };
     }
 
-    private static Producers withRareCipher(Stage stage) throws Exception {
+    private static Producers withRareCipher(FaultStage stage) throws Exception {
         stage.tlsAt(OLD, socket -> socket.setEnabledCipherSuites(new String[] {RARE_CIPHER}), stage.oldCluster());
         return stage.start();
     }
 
     @BeforeAll
     void prepare(@TempDir Path directory) throws Exception {
-        setup = new Setup(directory);
+        setup = new SharedSetup(directory);
     }
 
     @AfterAll
@@ -506,7 +506,7 @@ class DirectOrProxiedIT {
         return setup.start(chosen).stream().map(this::begin).toList();
     }
 
-    private DynamicTest begin(Stage stage) {
+    private DynamicTest begin(FaultStage stage) {
         String name = stage.name + ", " + stage.library + ": " + stage.fault.name
                 + stage.fault
                         .worseBecause
@@ -538,7 +538,7 @@ class DirectOrProxiedIT {
         return DynamicTest.dynamicTest(name, stage.fault.timed ? row::call : threads.submit(row)::get);
     }
 
-    private void play(Stage stage) throws Exception {
+    private void play(FaultStage stage) throws Exception {
         Fault fault = stage.fault;
         Producers producers = fault.script.play(stage);
         awaitOutcome(stage, producers.direct(), fault.directly);
@@ -554,9 +554,9 @@ class DirectOrProxiedIT {
         }
     }
 
-    private static void awaitOutcome(Stage stage, String topic, Outcome expected) {
+    private static void awaitOutcome(FaultStage stage, String topic, Outcome expected) {
         if (expected == Outcome.BOTH_CLUSTERS) {
-            Stage.awaitThat("records of " + topic + " in both clusters", () -> stage.outcome(topic) == expected);
+            FaultStage.awaitThat("records of " + topic + " in both clusters", () -> stage.outcome(topic) == expected);
         }
         if (expected != Outcome.NOWHERE) {
             stage.awaitProgress(topic);
@@ -564,12 +564,12 @@ class DirectOrProxiedIT {
     }
 
     private void assertReported(String cluster, Fault.Report report) throws Exception {
-        Stage.awaitThat(report.kind() + " in the metrics of " + cluster, () -> problems(cluster, report.kind()) > 0);
+        FaultStage.awaitThat(report.kind() + " in the metrics of " + cluster, () -> problems(cluster, report.kind()) > 0);
         HttpResponse<String> readiness = setup.readiness();
         assertThat(readiness.statusCode()).isEqualTo(200);
         assertThat(readiness.body())
                 .contains("degraded", "{\"condition\":\"broker addresses of " + cluster + "\",\"ok\":false");
-        Stage.awaitThat("a warning", () -> !warnings(cluster, report).isEmpty());
+        FaultStage.awaitThat("a warning", () -> !warnings(cluster, report).isEmpty());
         assertThat(warnings(cluster, report)).hasSize(1);
     }
 

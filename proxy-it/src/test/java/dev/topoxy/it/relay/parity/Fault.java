@@ -51,7 +51,7 @@ final class Fault {
     /** Plays a fault, and returns the producers whose outcome counts. */
     @FunctionalInterface
     interface Script {
-        Stage.Producers play(Stage stage) throws Exception;
+        FaultStage.Producers play(FaultStage stage) throws Exception;
     }
 
     /**
@@ -126,7 +126,7 @@ final class Fault {
         return this;
     }
 
-    /** Lets the old cluster also advertise {@link #NEW}, to the connections of {@link Stage#movedBroker}. */
+    /** Lets the old cluster also advertise {@link #NEW}, to the connections of {@link FaultStage#movedBroker}. */
     Fault withMovingBroker() {
         movingBroker = true;
         return this;

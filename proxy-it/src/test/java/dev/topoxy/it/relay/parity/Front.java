@@ -143,7 +143,7 @@ final class Front implements AutoCloseable {
 
     /** Returns as soon as a client has connected. */
     void awaitFirstClient() {
-        firstClient.orTimeout(Stage.TIMEOUT.toSeconds(), TimeUnit.SECONDS).join();
+        firstClient.orTimeout(FaultStage.TIMEOUT.toSeconds(), TimeUnit.SECONDS).join();
     }
 
     /** Gives up the port, and discards the bytes of the open connections from now on. */

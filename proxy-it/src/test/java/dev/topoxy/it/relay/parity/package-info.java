@@ -1,6 +1,6 @@
 /**
  * Shows that an application is at least as safe behind the proxy as without it. {@code DirectOrProxiedIT} has the table
- * of faults. A {@code Stage} plays one of them to two equal producers, of which one uses the proxy.
+ * of faults. A {@code FaultStage} plays one of them to two equal producers, of which one uses the proxy.
  */
 @NullMarked
 package dev.topoxy.it.relay.parity;

@@ -35,7 +35,7 @@ import org.awaitility.core.ConditionFactory;
 import org.awaitility.core.ConditionTimeoutException;
 
 /** A broker and the proxies in front of it, with the commands that an operator runs against them. */
-final class Platform implements AutoCloseable {
+final class TopicChangePlatform implements AutoCloseable {
 
     /** The result of one of Topoxy's commands. */
     record Answer(int exitCode, String output) {
@@ -55,7 +55,7 @@ final class Platform implements AutoCloseable {
     private final Path directory;
     private final List<ProxyProcess> proxies = new ArrayList<>();
 
-    Platform(Path directory) {
+    TopicChangePlatform(Path directory) {
         this.directory = directory;
         Coordinators.awaitReady(cluster);
     }

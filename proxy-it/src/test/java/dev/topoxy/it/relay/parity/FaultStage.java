@@ -48,7 +48,7 @@ import org.apache.kafka.common.protocol.ApiKeys;
  * producer -> proxy --/
  * </pre>
  */
-final class Stage implements AutoCloseable {
+final class FaultStage implements AutoCloseable {
 
     /** Much longer than any row needs, because the machine may be busy. */
     static final Duration TIMEOUT = Duration.ofMinutes(3);
@@ -65,7 +65,7 @@ final class Stage implements AutoCloseable {
     final Library library;
     final String name;
 
-    private final Setup setup;
+    private final SharedSetup setup;
     private final int port = FreePorts.one();
     private final int proxyPort;
     private final List<Front> fronts = new ArrayList<>();
@@ -74,7 +74,7 @@ final class Stage implements AutoCloseable {
     private final List<Front> loadBalancer = new ArrayList<>();
     private Runnable repair = () -> {};
 
-    Stage(Setup setup, int number, Fault fault, Library library) {
+    FaultStage(SharedSetup setup, int number, Fault fault, Library library) {
         this.setup = setup;
         this.fault = fault;
         this.library = library;
@@ -166,7 +166,7 @@ final class Stage implements AutoCloseable {
         if (securitySettings().containsKey("ssl.keystore.location")) {
             upstream += ", client.login: shared";
         }
-        String ports = fault.twoNodes ? "" : ", brokers: {ports: {%d: %d}}".formatted(Setup.NODE, nodePort);
+        String ports = fault.twoNodes ? "" : ", brokers: {ports: {%d: %d}}".formatted(SharedSetup.NODE, nodePort);
         String store = fault.kafkaStore
                 ? ", topology.description: {group.streams.topology.description.class: kafka, plugin.config: {topic: "
                         + storeTopic() + ", replication.factor: 1, start.timeout.ms: 0}}"
@@ -192,7 +192,7 @@ final class Stage implements AutoCloseable {
         if (securitySettings().containsKey("ssl.keystore.location")) {
             arguments.add("--client-login=shared");
         }
-        try (ChildJvm doctor = setup.startCommand(arguments, Setup.log(name + "-doctor"))) {
+        try (ChildJvm doctor = setup.startCommand(arguments, SharedSetup.log(name + "-doctor"))) {
             assertThat(doctor.exitCode(TIMEOUT.toSeconds()))
                     .as(doctor.logTail())
                     .isEqualTo(expected);
@@ -275,12 +275,12 @@ final class Stage implements AutoCloseable {
     }
 
     Front.Behavior oldCluster() {
-        return Front.forwardsTo(setup.oldCluster().broker(Setup.NODE).port(listener()));
+        return Front.forwardsTo(setup.oldCluster().broker(SharedSetup.NODE).port(listener()));
     }
 
     /** Leads to the broker of the old cluster, which then advertises {@link Fault#NEW}. */
     Front.Behavior movedBroker() {
-        return Front.forwardsTo(setup.oldCluster().broker(Setup.NODE).port(movedListener()));
+        return Front.forwardsTo(setup.oldCluster().broker(SharedSetup.NODE).port(movedListener()));
     }
 
     /** Asks the broker for metadata through the proxy, on a new connection. */
@@ -291,7 +291,7 @@ final class Stage implements AutoCloseable {
     }
 
     Front.Behavior newCluster() {
-        return Front.forwardsTo(setup.newCluster(fault).broker(Setup.NODE).port(listener()));
+        return Front.forwardsTo(setup.newCluster(fault).broker(SharedSetup.NODE).port(listener()));
     }
 
     Front at(String host, Front.Behavior behavior) throws IOException {
@@ -424,8 +424,8 @@ final class Stage implements AutoCloseable {
     /** Returns the size of the topic's smallest partition. Reading it from the disk costs the brokers nothing. */
     private long bytesIn(KafkaCluster cluster, String topic) {
         return cluster.brokers().stream()
-                .filter(broker -> broker.nodeId() == Setup.NODE || fault.twoNodes)
-                .map(broker -> broker.data().resolve(topic + "-" + (broker.nodeId() == Setup.NODE ? 0 : 1)))
+                .filter(broker -> broker.nodeId() == SharedSetup.NODE || fault.twoNodes)
+                .map(broker -> broker.data().resolve(topic + "-" + (broker.nodeId() == SharedSetup.NODE ? 0 : 1)))
                 .map(partition -> partition.resolve(SEGMENT).toFile())
                 .mapToLong(File::length)
                 .min()

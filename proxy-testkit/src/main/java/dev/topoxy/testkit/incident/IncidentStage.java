@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
 /** The cluster and the proxies that all scenes of a run share. Thread-safe. */
-final class Stage implements AutoCloseable {
+final class IncidentStage implements AutoCloseable {
 
     /** Static, because SLF4J returns a substitute to a second stage while the first one is initializing it. */
     private static final Logger CLIENT_LOG = (Logger) LoggerFactory.getLogger("org.apache.kafka");
@@ -72,7 +72,7 @@ final class Stage implements AutoCloseable {
      *
      * @param proxyEnvironment variables for the proxy of {@link Route#PROXY}
      */
-    Stage(ClusterSpec spec, Map<String, String> proxyEnvironment, Path directory) {
+    IncidentStage(ClusterSpec spec, Map<String, String> proxyEnvironment, Path directory) {
         this.directory = directory;
         this.proxyEnvironment = proxyEnvironment;
         cluster = KafkaCluster.start(spec.withProperty("auto.create.topics.enable", "false"));

@@ -33,7 +33,7 @@ import org.apache.kafka.clients.admin.NewTopic;
 import org.jspecify.annotations.Nullable;
 
 /** The processes that all faults share: three clusters, one proxy, and one process of producers for each library. */
-final class Setup {
+final class SharedSetup {
 
     /** All clusters have this node. */
     static final int NODE = 1001;
@@ -56,7 +56,7 @@ final class Setup {
     /** Has the id of the old cluster. */
     private @Nullable Cluster twinCluster;
 
-    Setup(Path directory) throws Exception {
+    SharedSetup(Path directory) throws Exception {
         this.directory = directory;
         hosts = Files.writeString(directory.resolve("hosts"), Fault.HOSTS_FILE);
         certificates = new Certificates(directory);
@@ -67,15 +67,15 @@ final class Setup {
     }
 
     /** Starts all processes, and returns a stage for each fault and each of its libraries. */
-    List<Stage> start(List<Fault> faults) throws Exception {
-        List<Stage> stages = new ArrayList<>();
+    List<FaultStage> start(List<Fault> faults) throws Exception {
+        List<FaultStage> stages = new ArrayList<>();
         for (Fault fault : faults) {
-            fault.libraries.forEach(library -> stages.add(new Stage(this, stages.size(), fault, library)));
+            fault.libraries.forEach(library -> stages.add(new FaultStage(this, stages.size(), fault, library)));
         }
         ClusterSpec spec = ClusterSpec.of(KafkaArtifacts.V4_3);
-        List<Stage> withTwin =
+        List<FaultStage> withTwin =
                 stages.stream().filter(stage -> usesTwin(stage.fault)).toList();
-        List<Stage> others =
+        List<FaultStage> others =
                 stages.stream().filter(stage -> !usesTwin(stage.fault)).toList();
         oldCluster = keepWithAdmin(
                 KafkaCluster.start(withListeners(spec.withNodes(NODE), stages, fault -> fault.oldAdvertises)));
@@ -97,10 +97,10 @@ final class Setup {
         return stages;
     }
 
-    private static ClusterSpec withListeners(ClusterSpec nodes, List<Stage> stages, Function<Fault, String> host) {
+    private static ClusterSpec withListeners(ClusterSpec nodes, List<FaultStage> stages, Function<Fault, String> host) {
         ClusterSpec spec =
                 nodes.withProperty("num.network.threads", "1").withProperty("broker.session.timeout.ms", "60000");
-        for (Stage stage : stages) {
+        for (FaultStage stage : stages) {
             spec = spec.withAdvertisedListener(stage.listener(), stage.address(host.apply(stage.fault)));
             if (stage.fault.movingBroker) {
                 spec = spec.withAdvertisedListener(stage.movedListener(), stage.address(Fault.NEW));
@@ -113,7 +113,7 @@ final class Setup {
         return new Cluster(keep(cluster), keep(cluster.admin()));
     }
 
-    private void startProxy(List<Stage> stages) throws IOException {
+    private void startProxy(List<FaultStage> stages) throws IOException {
         String yaml = stages.stream()
                 .flatMap(stage -> stage.proxyConfigs().stream())
                 .map(cluster -> "  - " + cluster + "\n")
@@ -206,7 +206,7 @@ final class Setup {
 
     HttpResponse<String> readiness() throws IOException, InterruptedException {
         HttpRequest request = HttpRequest.newBuilder(URI.create("http://" + admin + "/readyz"))
-                .timeout(Stage.TIMEOUT)
+                .timeout(FaultStage.TIMEOUT)
                 .build();
         return HttpClient.newHttpClient().send(request, HttpResponse.BodyHandlers.ofString());
     }
