@@ -12,7 +12,7 @@ import dev.topoxy.testkit.broker.KafkaArtifacts;
 import dev.topoxy.testkit.broker.KafkaCluster;
 import dev.topoxy.testkit.broker.NewTopics;
 import dev.topoxy.testkit.broker.SharedBrokers;
-import dev.topoxy.testkit.incident.ProxyApi;
+import dev.topoxy.testkit.harness.ProxyApi;
 import dev.topoxy.testkit.incident.Scene;
 import dev.topoxy.testkit.proxy.ProxyProcess;
 import java.io.IOException;

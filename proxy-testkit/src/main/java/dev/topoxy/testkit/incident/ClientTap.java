@@ -5,6 +5,7 @@ import dev.topoxy.monitor.recording.WireEvent.Closed;
 import dev.topoxy.monitor.recording.WireEvent.Opened;
 import dev.topoxy.monitor.recording.WireEvent.Request;
 import dev.topoxy.monitor.recording.WireEvent.Response;
+import dev.topoxy.testkit.harness.Proxy;
 import dev.topoxy.testkit.link.ForwardedConnection;
 import dev.topoxy.testkit.link.Forwarder;
 import java.io.IOException;

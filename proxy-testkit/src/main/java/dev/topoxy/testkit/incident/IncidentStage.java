@@ -7,6 +7,7 @@ import dev.topoxy.testkit.broker.ClusterSpec;
 import dev.topoxy.testkit.broker.Coordinators;
 import dev.topoxy.testkit.broker.KafkaBroker;
 import dev.topoxy.testkit.broker.KafkaCluster;
+import dev.topoxy.testkit.harness.Proxy;
 import dev.topoxy.testkit.incident.Setup.Route;
 import dev.topoxy.testkit.link.FaultyLink;
 import java.io.IOException;

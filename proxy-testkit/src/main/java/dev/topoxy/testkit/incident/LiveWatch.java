@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import dev.topoxy.monitor.recording.Mark.Quantity;
+import dev.topoxy.testkit.harness.ProxyApi;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;

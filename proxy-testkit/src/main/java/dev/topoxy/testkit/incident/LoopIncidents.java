@@ -4,6 +4,7 @@ import static dev.topoxy.testkit.incident.Setup.CLASSIC;
 import static dev.topoxy.testkit.incident.Setup.STREAMS;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.topoxy.testkit.harness.Proxy;
 import dev.topoxy.testkit.incident.Instance.OnFailure;
 import java.time.Duration;
 import java.time.Instant;

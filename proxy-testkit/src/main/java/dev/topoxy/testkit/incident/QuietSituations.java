@@ -4,6 +4,7 @@ import static dev.topoxy.testkit.incident.Setup.CLASSIC;
 import static dev.topoxy.testkit.incident.Setup.STREAMS;
 
 import dev.topoxy.monitor.recording.Mark.Quantity;
+import dev.topoxy.testkit.harness.Proxy;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;

@@ -4,6 +4,7 @@ import dev.topoxy.monitor.recording.Mark;
 import dev.topoxy.monitor.recording.Mark.Fault;
 import dev.topoxy.monitor.recording.Mark.Quantity;
 import dev.topoxy.monitor.recording.RecordingFiles;
+import dev.topoxy.testkit.harness.ProxyApi;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;

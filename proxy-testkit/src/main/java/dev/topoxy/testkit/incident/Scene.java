@@ -2,6 +2,7 @@ package dev.topoxy.testkit.incident;
 
 import dev.topoxy.testkit.broker.BrokerSasl;
 import dev.topoxy.testkit.broker.NewTopics;
+import dev.topoxy.testkit.harness.Proxy;
 import dev.topoxy.testkit.incident.Instance.OnFailure;
 import dev.topoxy.testkit.incident.Setup.Route;
 import dev.topoxy.testkit.process.Cleanup;

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import dev.topoxy.monitor.recording.Mark.Habit;
 import dev.topoxy.monitor.recording.Mark.Quantity;
+import dev.topoxy.testkit.harness.ProxyApi;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

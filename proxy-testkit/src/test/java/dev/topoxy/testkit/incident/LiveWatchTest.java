@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.net.httpserver.HttpServer;
+import dev.topoxy.testkit.harness.ProxyApi;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

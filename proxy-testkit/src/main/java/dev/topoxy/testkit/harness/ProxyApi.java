@@ -1,4 +1,4 @@
-package dev.topoxy.testkit.incident;
+package dev.topoxy.testkit.harness;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;

@@ -1,7 +1,8 @@
-package dev.topoxy.testkit.incident;
+package dev.topoxy.testkit.harness;
 
 import dev.topoxy.app.testkit.FreePorts;
 import dev.topoxy.monitor.share.fleet.Mode;
+import dev.topoxy.testkit.incident.DeclaredJobs;
 import dev.topoxy.testkit.proxy.ProxyProcess;
 import java.io.IOException;
 import java.io.UncheckedIOException;
