@@ -18,13 +18,13 @@
         </license>
     </licenses>
 
+    <!-- The product. The profile "tests" adds the modules of the tests and the tools. -->
     <modules>
         <module>proxy-plugin-api</module>
         <module>proxy-core</module>
         <module>proxy-filters</module>
         <module>proxy-monitor</module>
         <module>proxy-app</module>
-        <module>helm</module>
     </modules>
 
     <properties>
@@ -39,15 +39,14 @@
         <!-- These save CPU time; see ChildJvm.shortLived. -->
         <test.memory.args>-XX:MetaspaceSize=128m -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages -Xlog:pagesize=off</test.memory.args>
         <test.jvm.args>${test.leak.args} ${test.memory.args} -Xmx1g</test.jvm.args>
-        <!-- Test classes run in two JVMs. These end too soon to benefit from the optimizing compiler. -->
+        <!-- Unit tests run in two JVMs. These end too soon to benefit from the optimizing compiler. -->
         <test.forks>2</test.forks>
         <test.jit.args>-XX:TieredStopAtLevel=1</test.jit.args>
         <test.long.jit.args>${test.jit.args}</test.long.jit.args>
         <!-- The JVM would warn that the agent of the fuzzer limits class data sharing. -->
         <test.unit.args>${test.jvm.args} -XX:+UseSerialGC -XX:-PrintWarnings -Dtest.fork=${surefire.forkNumber}</test.unit.args>
-        <!-- For each method of a unit test, each method of an integration test, and each JVM. -->
+        <!-- For each method of a unit test, and each JVM. -->
         <test.timeout>5m</test.timeout>
-        <test.integration.timeout>15m</test.integration.timeout>
         <test.fork.timeout.seconds>1200</test.fork.timeout.seconds>
         <!-- Whether brokers and Topoxy get no class data archive. One only pays off after many starts; see CdsArchive. -->
         <test.cds.skip>true</test.cds.skip>
@@ -60,10 +59,11 @@
         <fuzz.targets>FrameDecoderFuzzTest,MessagesFuzzTest,DescriptionCodecFuzzTest,PushedMetricsReaderFuzzTest</fuzz.targets>
         <skipTests>false</skipTests>
         <skipITs>false</skipITs>
-        <!-- Tags of tests that only run with -P all-tests. Read by Surefire and Failsafe. -->
-        <excludedGroups>long,rest</excludedGroups>
+        <!-- Unit tests with this tag only run with -P all-tests. -->
+        <excludedGroups>long</excludedGroups>
+        <!-- With -DskipTests, only the contract test for plugins is compiled, because the distribution contains it. -->
+        <test.compiled>dev/topoxy/plugin/testkit/*.java</test.compiled>
 
-        <test.sources>src/test/java</test.sources>
         <test.reporting>${maven.multiModuleProjectDirectory}/proxy-core/src/reporting</test.reporting>
 
         <netty.version>4.2.22.Final</netty.version>
@@ -121,6 +121,16 @@
             <dependency>
                 <groupId>dev.topoxy</groupId>
                 <artifactId>proxy-monitor</artifactId>
+                <version>${project.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>dev.topoxy</groupId>
+                <artifactId>proxy-app</artifactId>
+                <version>${project.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>dev.topoxy</groupId>
+                <artifactId>proxy-testkit</artifactId>
                 <version>${project.version}</version>
             </dependency>
             <dependency>
@@ -387,7 +397,6 @@
     </dependencies>
 
     <build>
-        <testSourceDirectory>${project.basedir}/${test.sources}</testSourceDirectory>
         <pluginManagement>
             <plugins>
                 <plugin>
@@ -502,21 +511,6 @@
                     <groupId>org.apache.maven.plugins</groupId>
                     <artifactId>maven-failsafe-plugin</artifactId>
                     <version>3.5.4</version>
-                    <configuration>
-                        <forkCount>${test.forks}</forkCount>
-                        <argLine>${test.jvm.args} -XX:+UseSerialGC ${test.jit.args}</argLine>
-                        <forkedProcessTimeoutInSeconds>${test.fork.timeout.seconds}</forkedProcessTimeoutInSeconds>
-                        <trimStackTrace>false</trimStackTrace>
-                        <enableOutErrElements>false</enableOutErrElements>
-                        <environmentVariables>
-                            <!-- Tests run several proxies at once, so only those that configure an admin port open one. -->
-                            <TOPOXY_ADMIN_LISTEN>none</TOPOXY_ADMIN_LISTEN>
-                            <!-- They also share one installation, and so the directory of its default store. -->
-                            <TOPOXY_TOPOLOGY_PLUGIN>memory</TOPOXY_TOPOLOGY_PLUGIN>
-                            <!-- Tests quote errors of the system, such as "Connection refused", which glibc translates. -->
-                            <LANGUAGE>en</LANGUAGE>
-                        </environmentVariables>
-                    </configuration>
                 </plugin>
             </plugins>
         </pluginManagement>
@@ -526,6 +520,9 @@
                 <artifactId>maven-compiler-plugin</artifactId>
                 <version>3.16.0</version>
                 <configuration>
+                    <testIncludes>
+                        <testInclude>${test.compiled}</testInclude>
+                    </testIncludes>
                     <showWarnings>true</showWarnings>
                     <compilerArgs>
                         <!-- Faster start: method handles for string concatenation are created at run time. -->
@@ -613,7 +610,6 @@
                         <includes>
                             <include>src/main/java/**/*.java</include>
                             <include>src/test/java/**/*.java</include>
-                            <include>src/tools/java/**/*.java</include>
                             <include>src/reporting/java/**/*.java</include>
                         </includes>
                         <palantirJavaFormat>
@@ -651,6 +647,24 @@
     </build>
 
     <profiles>
+        <profile>
+            <!-- Active without -DskipTests. With it, Maven builds only the distribution. -->
+            <id>tests</id>
+            <activation>
+                <property>
+                    <name>!skipTests</name>
+                </property>
+            </activation>
+            <modules>
+                <module>helm</module>
+                <module>proxy-testkit</module>
+                <module>proxy-tools</module>
+                <module>proxy-it</module>
+            </modules>
+            <properties>
+                <test.compiled>**/*.java</test.compiled>
+            </properties>
+        </profile>
         <profile>
             <!-- Checks the format, and analyzes the compiled files with Error Prone and NullAway. Used by .ci/run. -->
             <id>lint</id>
@@ -695,13 +709,10 @@
             </build>
         </profile>
         <profile>
-            <!-- Adds the tagged tests, and brief fuzzing. With -Dgroups=TAG, runs only the tests that have this tag. -->
+            <!-- Adds the unit tests with the tag "long", and brief fuzzing. With -Dgroups=long, runs only those. -->
             <id>all-tests</id>
             <properties>
-                <groups>any() | none()</groups>
-                <!-- These have an execution of their own. -->
-                <excludedGroups>heavy</excludedGroups>
-                <test.cds.skip>false</test.cds.skip>
+                <excludedGroups/>
                 <test.fork.timeout.seconds>5400</test.fork.timeout.seconds>
                 <surefire.printSummary>true</surefire.printSummary>
             </properties>
@@ -752,32 +763,33 @@
             </build>
         </profile>
         <profile>
-            <!-- Builds only the unpacked program. Unlike a skipped plugin, one without a phase is not downloaded. -->
-            <id>demo</id>
-            <properties>
-                <skipTests>true</skipTests>
-            </properties>
+            <!--
+              With -DskipTests, builds only the unpacked program and the tools, for ./demo and scripts/run.
+              Unlike a skipped plugin, one without a phase is not downloaded.
+            -->
+            <id>tools</id>
+            <modules>
+                <module>proxy-testkit</module>
+                <module>proxy-tools</module>
+            </modules>
             <build>
                 <plugins>
                     <plugin>
                         <groupId>org.apache.maven.plugins</groupId>
-                        <artifactId>maven-resources-plugin</artifactId>
-                        <executions>
-                            <execution>
-                                <id>default-testResources</id>
-                                <phase>none</phase>
-                            </execution>
-                        </executions>
-                    </plugin>
-                    <plugin>
-                        <groupId>org.apache.maven.plugins</groupId>
                         <artifactId>maven-compiler-plugin</artifactId>
-                        <executions>
-                            <execution>
-                                <id>default-testCompile</id>
-                                <phase>none</phase>
-                            </execution>
-                        </executions>
+                        <configuration>
+                            <!-- The fixtures that the test kit and the tools take from the product's unit tests. -->
+                            <testIncludes combine.self="override">
+                                <testInclude>dev/topoxy/filters/testkit/*.java</testInclude>
+                                <testInclude>dev/topoxy/filters/**/TestAdapters.java</testInclude>
+                                <testInclude>dev/topoxy/filters/**/CompactedTopic.java</testInclude>
+                                <testInclude>dev/topoxy/monitor/testkit/*.java</testInclude>
+                                <testInclude>dev/topoxy/monitor/recording/*.java</testInclude>
+                                <testInclude>dev/topoxy/monitor/StubbedModel.java</testInclude>
+                                <testInclude>dev/topoxy/app/testkit/*.java</testInclude>
+                                <testInclude>dev/topoxy/app/http/AdminPorts.java</testInclude>
+                            </testIncludes>
+                        </configuration>
                     </plugin>
                     <plugin>
                         <groupId>org.apache.maven.plugins</groupId>
@@ -842,41 +854,6 @@
                                 </goals>
                             </execution>
                         </executions>
-                    </plugin>
-                </plugins>
-            </build>
-        </profile>
-        <profile>
-            <!-- Builds the JMH benchmarks. Their generated code does not pass the compiler checks. -->
-            <id>jmh</id>
-            <properties>
-                <test.sources>src/jmh/java</test.sources>
-                <buildhelper.addtestsource.skip>true</buildhelper.addtestsource.skip>
-            </properties>
-            <dependencies>
-                <dependency>
-                    <groupId>org.openjdk.jmh</groupId>
-                    <artifactId>jmh-core</artifactId>
-                    <version>${jmh.version}</version>
-                    <scope>test</scope>
-                </dependency>
-            </dependencies>
-            <build>
-                <directory>${project.basedir}/target/jmh</directory>
-                <plugins>
-                    <plugin>
-                        <groupId>org.apache.maven.plugins</groupId>
-                        <artifactId>maven-compiler-plugin</artifactId>
-                        <configuration>
-                            <compilerArgs combine.self="override"/>
-                            <annotationProcessorPaths combine.self="override">
-                                <path>
-                                    <groupId>org.openjdk.jmh</groupId>
-                                    <artifactId>jmh-generator-annprocess</artifactId>
-                                    <version>${jmh.version}</version>
-                                </path>
-                            </annotationProcessorPaths>
-                        </configuration>
                     </plugin>
                 </plugins>
             </build>

@@ -16,7 +16,7 @@ WORKDIR /src
 COPY . .
 RUN --mount=type=cache,target=/root/.m2/repository \
     rm -f proxy-app/target/topoxy-*.tar.gz \
-    && mvn -B -q -ntp -DskipTests -Dtopoxy.commit="${REVISION}" -pl proxy-app -am package \
+    && mvn -B -q -ntp -DskipTests -Dtopoxy.commit="${REVISION}" package \
     && mkdir /distribution && cp proxy-app/target/topoxy-*.tar.gz /distribution/
 
 FROM scratch AS target

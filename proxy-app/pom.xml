@@ -97,13 +97,6 @@
             <scope>test</scope>
         </dependency>
         <dependency>
-            <groupId>org.apache.kafka</groupId>
-            <artifactId>kafka-streams</artifactId>
-            <version>${kafka.version}</version>
-            <classifier>test-fixtures</classifier>
-            <scope>test</scope>
-        </dependency>
-        <dependency>
             <groupId>com.fasterxml.jackson.core</groupId>
             <artifactId>jackson-databind</artifactId>
         </dependency>
@@ -119,49 +112,6 @@
         <dependency>
             <groupId>org.webjars.npm</groupId>
             <artifactId>uplot</artifactId>
-        </dependency>
-        <dependency>
-            <!-- Contains axe.min.js, which tests the accessibility of the web page. -->
-            <groupId>com.deque.html.axe-core</groupId>
-            <artifactId>selenium</artifactId>
-            <version>4.10.1</version>
-            <scope>test</scope>
-            <exclusions>
-                <exclusion>
-                    <groupId>*</groupId>
-                    <artifactId>*</artifactId>
-                </exclusion>
-            </exclusions>
-        </dependency>
-        <dependency>
-            <groupId>org.testcontainers</groupId>
-            <artifactId>testcontainers</artifactId>
-            <scope>test</scope>
-        </dependency>
-        <dependency>
-            <!-- A Kerberos KDC. Its command line and its support for tokens are not used. -->
-            <groupId>org.apache.kerby</groupId>
-            <artifactId>kerb-simplekdc</artifactId>
-            <version>2.1.0</version>
-            <scope>test</scope>
-            <exclusions>
-                <exclusion>
-                    <groupId>com.jcraft</groupId>
-                    <artifactId>*</artifactId>
-                </exclusion>
-                <exclusion>
-                    <groupId>com.nimbusds</groupId>
-                    <artifactId>*</artifactId>
-                </exclusion>
-                <exclusion>
-                    <groupId>org.jboss.xnio</groupId>
-                    <artifactId>*</artifactId>
-                </exclusion>
-                <exclusion>
-                    <groupId>org.jline</groupId>
-                    <artifactId>*</artifactId>
-                </exclusion>
-            </exclusions>
         </dependency>
     </dependencies>
 
@@ -240,21 +190,23 @@
                         </manifestEntries>
                     </archive>
                 </configuration>
-            </plugin>
-            <plugin>
-                <groupId>org.codehaus.mojo</groupId>
-                <artifactId>build-helper-maven-plugin</artifactId>
                 <executions>
                     <execution>
-                        <!-- The demo, benchmark, soak, chaos and screenshots are built on the test kit. -->
-                        <id>tools</id>
+                        <!-- The test kit, the system tests and the tools use these fixtures too. -->
+                        <id>testkit</id>
                         <goals>
-                            <goal>add-test-source</goal>
+                            <goal>test-jar</goal>
                         </goals>
                         <configuration>
-                            <sources>
-                                <source>src/tools/java</source>
-                            </sources>
+                            <includes>
+                                <include>dev/topoxy/app/testkit/**</include>
+                                <include>dev/topoxy/app/api/AbstractApiTest*</include>
+                                <include>dev/topoxy/app/docs/Example.class</include>
+                                <include>dev/topoxy/app/docs/ExampleKind*</include>
+                                <include>dev/topoxy/app/docs/GeneratedPart*</include>
+                                <include>dev/topoxy/app/http/AdminPorts*</include>
+                                <include>logback-test.xml</include>
+                            </includes>
                         </configuration>
                     </execution>
                 </executions>
@@ -302,17 +254,6 @@
                                     </fileMappers>
                                 </artifactItem>
                             </artifactItems>
-                        </configuration>
-                    </execution>
-                    <execution>
-                        <!-- The scripts that start the tools read this file. -->
-                        <id>tools-classpath</id>
-                        <phase>package</phase>
-                        <goals>
-                            <goal>build-classpath</goal>
-                        </goals>
-                        <configuration>
-                            <outputFile>${project.build.directory}/test.classpath</outputFile>
                         </configuration>
                     </execution>
                     <execution>
@@ -447,86 +388,10 @@
                     </execution>
                 </executions>
             </plugin>
-            <plugin>
-                <groupId>org.apache.maven.plugins</groupId>
-                <artifactId>maven-failsafe-plugin</artifactId>
-                <configuration>
-                    <!-- The tests in one JVM share brokers. -->
-                    <reuseForks>true</reuseForks>
-                    <!-- The same order on every machine. The slowest classes, those of deploy, start early. -->
-                    <runOrder>alphabetical</runOrder>
-                    <systemPropertyVariables>
-                        <topoxy.distribution>${project.build.directory}/topoxy</topoxy.distribution>
-                        <logback.configurationFile>logback-test.xml</logback.configurationFile>
-                        <maven.home>${maven.home}</maven.home>
-                        <junit.jupiter.execution.timeout.default>${test.integration.timeout}</junit.jupiter.execution.timeout.default>
-                        <test.log>failsafe-reports/CLASS-output.txt</test.log>
-                        <!-- The timeout of a test cannot interrupt URL.openStream(). -->
-                        <sun.net.client.defaultReadTimeout>120000</sun.net.client.defaultReadTimeout>
-                        <test.cds.skip>${test.cds.skip}</test.cds.skip>
-                        <!-- The prefixes turn the values into strings. Failsafe ignores properties of other types. -->
-                        <testkit.maven.offline>offline:${settings.offline}</testkit.maven.offline>
-                        <testkit.maven.settings>file:${session.request.userSettingsFile}</testkit.maven.settings>
-                        <testkit.maven.repository>file:${settings.localRepository}</testkit.maven.repository>
-                    </systemPropertyVariables>
-                </configuration>
-                <executions>
-                    <execution>
-                        <goals>
-                            <goal>integration-test</goal>
-                            <goal>verify</goal>
-                        </goals>
-                        <configuration>
-                            <environmentVariables>
-                                <!-- Like the JVMs of the tests, their proxies end too soon for the optimizing compiler. -->
-                                <TOPOXY_JVM_OPTS>${test.jit.args}</TOPOXY_JVM_OPTS>
-                            </environmentVariables>
-                        </configuration>
-                    </execution>
-                </executions>
-            </plugin>
         </plugins>
     </build>
 
     <profiles>
-        <profile>
-            <!-- Failsafe adds the results of these executions to one summary, which its goal verify checks. -->
-            <id>all-tests</id>
-            <build>
-                <plugins>
-                    <plugin>
-                        <groupId>org.apache.maven.plugins</groupId>
-                        <artifactId>maven-failsafe-plugin</artifactId>
-                        <executions>
-                            <execution>
-                                <configuration>
-                                    <!-- Many tests mostly wait; see CpuSlots. FreePorts has five ranges. -->
-                                    <forkCount>5</forkCount>
-                                </configuration>
-                            </execution>
-                            <execution>
-                                <!-- These tests need a core each, and their proxies need both compilers. -->
-                                <id>heavy</id>
-                                <goals>
-                                    <goal>integration-test</goal>
-                                </goals>
-                                <configuration>
-                                    <groups>heavy &amp; (${groups})</groups>
-                                    <!-- An empty value would be replaced by the property of this name. -->
-                                    <excludedGroups>none()</excludedGroups>
-                                    <reportNameSuffix>heavy</reportNameSuffix>
-                                    <systemPropertyVariables>
-                                        <test.log>failsafe-reports/CLASS-heavy-output.txt</test.log>
-                                    </systemPropertyVariables>
-                                    <!-- The slowest class, that of soak, starts at once. -->
-                                    <runOrder>reversealphabetical</runOrder>
-                                </configuration>
-                            </execution>
-                        </executions>
-                    </plugin>
-                </plugins>
-            </build>
-        </profile>
         <profile>
             <!-- Creates a class data archive, which makes the proxies of the tests start faster. It only works with this Java. -->
             <id>share-classes</id>
@@ -567,7 +432,7 @@
         </profile>
         <profile>
             <!-- See the root POM. It comes last, so that it overrides the profile above. -->
-            <id>demo</id>
+            <id>tools</id>
             <build>
                 <plugins>
                     <plugin>

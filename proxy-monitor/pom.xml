@@ -47,7 +47,7 @@
                 <artifactId>maven-jar-plugin</artifactId>
                 <executions>
                     <execution>
-                        <!-- The tests of proxy-app use these fixtures too. -->
+                        <!-- The tests of other modules use these fixtures too. -->
                         <id>testkit</id>
                         <goals>
                             <goal>test-jar</goal>

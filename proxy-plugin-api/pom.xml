@@ -171,7 +171,7 @@
     <profiles>
         <profile>
             <!-- See the root POM. -->
-            <id>demo</id>
+            <id>tools</id>
             <build>
                 <plugins>
                     <plugin>

@@ -1,6 +1,6 @@
 /**
- * Test kit with real components: brokers and tools of several Kafka versions in child JVMs, Streams applications, and a
- * client that sends single frames. It does not use the code of the proxy.
+ * The test kit, whose packages start real brokers, proxies, network links and applications. This one cleans up after
+ * each test class.
  */
 @NullMarked
 package dev.topoxy.testkit;

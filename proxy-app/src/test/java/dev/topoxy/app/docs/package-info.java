@@ -1,4 +1,4 @@
-/** Runs the commands and configurations in the user documentation with real tools. */
+/** Finds the examples of the manual, and checks the parts of it that are generated from the code. */
 @NullMarked
 package dev.topoxy.app.docs;
 
