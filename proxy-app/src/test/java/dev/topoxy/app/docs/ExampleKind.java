@@ -26,7 +26,7 @@ public enum ExampleKind {
     /** Run by {@code docker/check-docs}. */
     DOCKER("sh", "docker[ /].*"),
     /** Parsed by OptionsTest. A run needs an idle machine. */
-    BENCHMARK("sh", "scripts/bench .*"),
+    BENCHMARK("sh", "scripts/run bench .*"),
 
     /** Run by ExamplePluginIT. */
     PLUGIN("sh", ".* examples/plugin.*"),

@@ -33,7 +33,7 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Checks the guarantees for producers, transactions and Streams while brokers, proxies and links fail. The clients use
- * two proxies. {@code scripts/chaos} runs the test for a longer time.
+ * two proxies. The system property {@code topoxy.chaos.seconds} makes it run longer.
  */
 class ChaosIT {
 

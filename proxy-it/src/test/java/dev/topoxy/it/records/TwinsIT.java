@@ -16,7 +16,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Plays a few changes that need no wait for new metadata. {@code scripts/twins} plays hundreds of generated ones. */
+/** Plays a few changes that need no wait for new metadata. {@code scripts/run twins} plays hundreds of generated ones. */
 class TwinsIT {
 
     @Test

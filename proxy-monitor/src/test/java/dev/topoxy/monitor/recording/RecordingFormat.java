@@ -62,7 +62,7 @@ final class RecordingFormat {
     static Recording read(DataInputStream in, String name, List<Mark> marks) throws IOException {
         RecordingFormat format = new RecordingFormat();
         if (in.readInt() != VERSION) {
-            throw new IOException("The file has another format. Run scripts/record.");
+            throw new IOException("The file has another format. Run scripts/run record.");
         }
         Instant start = Instant.ofEpochMilli(in.readLong());
         long length = in.readLong();

@@ -1,4 +1,4 @@
-/** Recorded traffic of real applications and brokers, and its files. {@code scripts/record} writes them. */
+/** Recorded traffic of real applications and brokers, and its files. {@code scripts/run record} writes them. */
 @NullMarked
 package dev.topoxy.monitor.recording;
 

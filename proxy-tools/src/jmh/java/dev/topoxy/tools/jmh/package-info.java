@@ -1,2 +1,2 @@
-/** Microbenchmarks of the relay and the filters. Run them with {@code scripts/jmh}. */
+/** Microbenchmarks of the relay and the filters. Run them with {@code scripts/run jmh}. */
 package dev.topoxy.tools.jmh;

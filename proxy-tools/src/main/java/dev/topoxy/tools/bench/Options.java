@@ -41,7 +41,7 @@ record Options(
         Path out) {
 
     static final String USAGE = """
-        usage: scripts/bench [OPTIONS]
+        usage: scripts/run bench [OPTIONS]
           --rounds N            number of rounds after the warm-up (default: 5)
           --warm-up N           least number of runs that warm up a proxy (default: until it stops improving)
           --gb X                payload of each throughput run in 10^9 bytes (default: 1)

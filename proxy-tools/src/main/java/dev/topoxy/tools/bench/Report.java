@@ -26,7 +26,7 @@ final class Report {
     }
 
     String markdown() {
-        StringBuilder text = new StringBuilder("# Results of `scripts/bench`\n\n");
+        StringBuilder text = new StringBuilder("# Results of `scripts/run bench`\n\n");
         facts.forEach(fact -> text.append("- ").append(fact).append('\n'));
         text.append("\nMedian (lowest-highest) of interleaved rounds. The warm-up is not included.\n");
         for (String workload : samples.workloads()) {

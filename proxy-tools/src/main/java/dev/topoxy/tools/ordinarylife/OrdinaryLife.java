@@ -39,7 +39,7 @@ import org.awaitility.Awaitility;
 /** Runs healthy applications through all that happens on an ordinary day, and collects the alarms that Topoxy raises. */
 final class OrdinaryLife implements AutoCloseable {
 
-    private static final String USAGE = "usage: scripts/ordinary-life [--minutes N] [--beside DISTRIBUTION]";
+    private static final String USAGE = "usage: scripts/run ordinary-life [--minutes N] [--beside DISTRIBUTION]";
     private static final ClusterSpec CLUSTER =
             ClusterSpec.of(KafkaArtifacts.V4_3).withNodes(0, 1, 2);
 

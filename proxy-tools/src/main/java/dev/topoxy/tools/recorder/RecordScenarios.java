@@ -8,10 +8,10 @@ import java.util.List;
 import java.util.regex.Pattern;
 import java.util.regex.PatternSyntaxException;
 
-/** The program behind {@code scripts/record}. It replaces the recordings whose names contain a pattern. */
+/** The program behind {@code scripts/run record}. It replaces the recordings whose names contain a pattern. */
 final class RecordScenarios {
 
-    private static final String USAGE = "usage: scripts/record [PATTERN]";
+    private static final String USAGE = "usage: scripts/run record [PATTERN]";
 
     private RecordScenarios() {}
 

@@ -40,7 +40,18 @@ final class Screenshots {
             new Screenshots(browser, awaitPage(demo)).takeAll();
         }
         Cleanup.delete(directory);
-        System.exit(0);
+        System.exit(compressPictures());
+    }
+
+    /** Returns the exit code of pngquant. */
+    private static int compressPictures() throws IOException {
+        return new ProcessBuilder("sh", "-c", "pngquant --force --nofs --ext .png *.png")
+                .directory(PICTURES.toFile())
+                .inheritIO()
+                .start()
+                .onExit()
+                .join()
+                .exitValue();
     }
 
     private static ChildJvm startDemo(Path log) {

@@ -16,11 +16,31 @@ import org.apache.commons.cli.DefaultParser;
 import org.apache.commons.cli.Options;
 import org.apache.commons.cli.ParseException;
 
-/** The long {@link Siege} of {@code scripts/soak}. Unlike the tests, it fails if the attacks slow down clients. */
+/** The long {@link Siege} of {@code scripts/run soak}. Unlike the tests, it fails if the attacks slow down clients. */
 public final class Soak {
 
     /** The factor by which attacks may raise the median and the 99th percentile of a normal client's latency. */
     private static final int MAX_SLOWDOWN = 2;
+
+    private static final String USAGE = """
+        usage: scripts/run soak [--minutes N] [--heap SIZE] [--attacks NAME,...] [--control]
+
+          --minutes   duration of the attacks, 20 by default
+          --heap      maximum heap of the proxy, such as 64m, instead of its default
+          --attacks   only these attacks instead of all
+          --control   lets the same normal clients also use a second proxy, which is not attacked. Their latency shows the
+                      effect of the load on the machine and on the broker alone.
+
+        Fails if:
+
+        - the proxy ends, logs an error, or does not release its memory afterwards
+        - a record is lost, duplicated or reordered
+        - a normal client waits for more than 15 seconds
+        - the median or the 99th percentile of a normal client's latency is more than twice as high as in the quiet periods
+
+        Run it on an idle machine, once as it is and once with --heap 64m. Runs of a few minutes have too few samples for a
+        reliable 99th percentile. HostileClientsIT is the short version, which does not compare latencies.
+        """;
 
     private static final Options OPTIONS = new Options()
             .addOption(null, "minutes", true, "")
@@ -53,6 +73,10 @@ public final class Soak {
     }
 
     public static void main(String[] args) {
+        if (List.of(args).contains("--help")) {
+            System.out.print(USAGE);
+            return;
+        }
         try {
             parse(args).run();
         } catch (Exception | AssertionError e) {
@@ -66,7 +90,7 @@ public final class Soak {
         try {
             return new Soak(new DefaultParser().parse(OPTIONS, args));
         } catch (ParseException | IllegalArgumentException e) {
-            System.err.println("soak: " + e.getMessage() + ". See scripts/soak --help.");
+            System.err.println("soak: " + e.getMessage() + ". See scripts/run soak --help.");
             System.exit(2);
             throw new AssertionError(e);
         }

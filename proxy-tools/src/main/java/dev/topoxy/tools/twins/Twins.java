@@ -30,9 +30,10 @@ final class Twins {
 
     private Twins() {}
 
-    public static void main(String[] args) throws Exception {
+    public static void main(String[] given) throws Exception {
+        String[] args = given.length == 0 ? new String[] {"1", "42", "14"} : given;
         if (args.length != 3 || !Stream.of(args).allMatch(number -> number.matches("[1-9]\\d{0,5}"))) {
-            System.err.println("Usage: twins FIRST_SEED SHAPES SHAPES_AT_ONCE");
+            System.err.println("usage: scripts/run twins [FIRST_SEED SHAPES SHAPES_AT_ONCE]");
             System.exit(2);
         }
         int first = Integer.parseInt(args[0]);

@@ -13,7 +13,7 @@ class OptionsTest {
     void the_documented_commands_name_existing_options_and_workloads() {
         assertThat(ExampleKind.BENCHMARK.texts()).isNotEmpty().allSatisfy(command -> {
             List<String> words = List.of(command.split(" +", -1));
-            Options options = Options.parse(words.subList(1, words.size()), Path.of("."));
+            Options options = Options.parse(words.subList(2, words.size()), Path.of("."));
             assertThat(options.workloads()).isNotEmpty();
         });
     }
