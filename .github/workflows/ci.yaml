@@ -12,18 +12,27 @@ concurrency:
   group: ci-${{ github.event_name }}-${{ github.ref }}
   cancel-in-progress: true
 jobs:
+  parts:
+    runs-on: ubuntu-latest
+    outputs:
+      names: ${{ steps.list.outputs.names }}
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - id: list
+        run: |
+          source .ci/suites
+          echo "names=$(all_suites | jq -Rnc '["--checks", inputs]')" >> "$GITHUB_OUTPUT"
   verify:
     name: ${{ matrix.part }}
+    needs: parts
     strategy:
       fail-fast: false
       matrix:
-        include:
-          - part: gate
-            command: .ci/run
-          - part: rest
-            command: .ci/run --rest
+        part: ${{ fromJSON(needs.parts.outputs.names) }}
     runs-on: ubuntu-latest
-    timeout-minutes: 120
+    timeout-minutes: 60
     # .ci/run installs Debian's packages. Its tests create network namespaces, mount file systems and build the image.
     container:
       image: node:22-bookworm
@@ -53,7 +62,7 @@ jobs:
             /root/.m2/repository
             ~/.m2/topoxy-lint
           key: maven-${{ matrix.part }}-${{ hashFiles('**/pom.xml') }}
-      - run: JAVA_25_HOME="$JAVA_HOME" ${{ matrix.command }}
+      - run: JAVA_25_HOME="$JAVA_HOME" .ci/run ${{ matrix.part }}
       - uses: actions/upload-artifact@v6
         if: always()
         with:
@@ -61,7 +70,7 @@ jobs:
           retention-days: 14
           path: |
             */target/*-reports
-            proxy-app/target/*/*.log
+            proxy-*/target/*/*.log
             target/*.log
   # The two commands of the README, with nothing but a JDK and Maven.
   macos:
@@ -85,4 +94,4 @@ jobs:
           retention-days: 14
           path: |
             */target/*-reports
-            proxy-app/target/*/*.log
+            proxy-*/target/*/*.log

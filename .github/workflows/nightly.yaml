@@ -24,7 +24,7 @@ jobs:
       - name: Build the archive and the image
         id: build
         run: |
-          mvn -B -q -ntp -DskipTests -pl proxy-app -am package
+          mvn -B -q -ntp -DskipTests package
           docker/build localhost/topoxy:scan
           echo "oauth2-proxy=$(yq .oauth2Proxy.image helm/topoxy/values.yaml)" >> "$GITHUB_OUTPUT"
       - name: Scan the libraries
@@ -70,4 +70,4 @@ jobs:
           retention-days: 14
           path: |
             */target/*-reports
-            proxy-app/target/*/*.log
+            proxy-*/target/*/*.log
