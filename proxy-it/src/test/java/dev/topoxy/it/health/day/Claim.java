@@ -16,7 +16,7 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * A true statement about an application that a view must make within some time after a step. Without claims, a view
+ * A true statement about an application that a view must eventually make after a step. Without claims, a view
  * could keep all {@link Laws} by knowing nothing.
  *
  * @param check throws an {@link AssertionError} as long as the view does not make the statement

@@ -1,18 +1,13 @@
 package dev.topoxy.it.health.day;
 
-import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.time.Instant;
 
-/**
- * The time within which Topoxy must know something. The manual's times are for a proxy that gets the CPU that it needs.
- * So if more than two threads have competed for each core, the time grows with the load, up to twice its length.
- */
+/** The end of the wait for a {@link Claim}. It only keeps a failing day from running forever, and proves no speed. */
 final class Deadline {
 
     private final Instant start = Instant.now();
     private final Duration length;
-    private double stretch = 1;
 
     Deadline(Duration length) {
         this.length = length;
@@ -27,9 +22,6 @@ final class Deadline {
     }
 
     boolean hasPassed() {
-        double threadsPerCore = ManagementFactory.getOperatingSystemMXBean().getSystemLoadAverage()
-                / Runtime.getRuntime().availableProcessors();
-        stretch = Math.max(stretch, Math.min(2, threadsPerCore / 2));
-        return elapsed().toMillis() > length.toMillis() * stretch;
+        return elapsed().compareTo(length) > 0;
     }
 }

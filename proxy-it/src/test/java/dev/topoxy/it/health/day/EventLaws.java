@@ -3,9 +3,11 @@ package dev.topoxy.it.health.day;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.topoxy.it.health.day.Facts.Event;
 import dev.topoxy.it.health.day.Facts.Fault;
+import dev.topoxy.it.health.day.Facts.Run;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -16,6 +18,8 @@ final class EventLaws {
 
     /** The problems without an alarm that can accompany the start of an instance. */
     private static final List<String> OF_START = List.of("deployment_waiting", "restoring");
+
+    private static final List<Trouble> OF_BAD_VERSION = List.of(Trouble.SLOW_VERSION, Trouble.REJECTED_WRITES);
 
     private final Facts facts;
     private final boolean isDurable;
@@ -64,11 +68,29 @@ final class EventLaws {
     /** Returns whether a problem of the API or of a timeline may be reported in a period. */
     boolean isTrueProblem(JsonNode problem, Instant from, Instant until) {
         String kind = problem.required("kind").asText();
-        Stream<Period> troubles = troubles(trouble -> trouble.explains(kind));
+        Stream<Period> troubles = facts.faults().stream()
+                .filter(fault -> fault.trouble().explains(kind))
+                .flatMap(this::periodsOf);
         Stream<Period> starts = OF_START.contains(kind) ? memberChanges() : Stream.empty();
         return Trouble.OF_BUSY_MACHINE.contains(kind)
                 || Stream.concat(troubles, starts)
                         .anyMatch(period -> period.overlaps(from.minus(Laws.CLEARING), until.plus(Laws.MARGIN)));
+    }
+
+    /** A bad version goes on until the next one runs, however long the start of that one takes. */
+    private Stream<Period> periodsOf(Fault fault) {
+        return Stream.concat(Stream.of(fault.period()), deploymentAfter(fault, fault.period().until()).stream());
+    }
+
+    /** Returns the start of the first version that was deployed at or after a time, if the fault is a bad version. */
+    Optional<Period> deploymentAfter(Fault fault, Instant time) {
+        if (!OF_BAD_VERSION.contains(fault.trouble())) {
+            return Optional.empty();
+        }
+        return facts.runs().stream()
+                .map(Run::start)
+                .filter(start -> !start.from().isBefore(time))
+                .findFirst();
     }
 
     private boolean hasHappened(JsonNode entry, Instant at) {

@@ -31,7 +31,7 @@ final class Laws {
     /** From a change of versions or members until all views have it. */
     static final Duration NEWS_DELAY = Duration.ofMinutes(1);
 
-    /** From the beginning of a trouble until no view may say "healthy". */
+    /** From the onset of a trouble until no view may say "healthy". */
     private static final Duration NOTICING = Duration.ofMinutes(2);
 
     /** From the end of a trouble until the end of its alarms. The application needs a part of it to recover. */
@@ -115,13 +115,19 @@ final class Laws {
         }
         facts.faults().stream()
                 .filter(fault -> !fault.trouble().names().isEmpty())
-                .filter(fault -> fault.period().from().plus(NOTICING).isBefore(at)
+                .filter(fault -> onset(fault).plus(NOTICING).isBefore(at)
                         && fault.period().until().isAfter(at.plus(MARGIN)))
                 .forEach(fault -> judgments.add(
                         Law.NO_FALSE_ALL_CLEAR, at, !isHealthy, "healthy in spite of " + fault.trouble()));
         Answer.items(shown.required("problems"))
                 .forEach(problem -> judgments.add(
                         Law.NO_FALSE_ALARM, at, events.isTrueProblem(problem, at, at), "nothing explains " + problem));
+    }
+
+    /** Returns when a fault began to have effects. A bad version has none until it runs, however long its start takes. */
+    private Instant onset(Fault fault) {
+        Instant begin = fault.period().from();
+        return events.deploymentAfter(fault, begin).map(Period::until).orElse(begin);
     }
 
     private void checkLagAfterPause(Instant at, JsonNode shown) {

@@ -24,17 +24,8 @@ class ScriptedDayIT {
 
     private static final Pattern SELECTED = Pattern.compile(System.getProperty("topoxy.day", ""));
 
-    /** The time to know a state that needs no evidence to build up, also after a restart of Topoxy. */
-    private static final Duration MINUTE = Duration.ofMinutes(1);
-
-    /** The time to report a problem, or to end it. */
-    private static final Duration TWO_MINUTES = Duration.ofMinutes(2);
-
-    /**
-     * The time to end the problem for an error of an old instance. By docs/durations.md, it clears after 90 s, and the problem
-     * ends 10 s later. Then come a diagnosis, the summary for the viewer, and the test's own request.
-     */
-    private static final Duration TAKEOVER = Duration.ofSeconds(90 + 10 + 40);
+    /** How long a true answer may take, also on a starved machine. The monitor's replays assert the promised times. */
+    private static final Duration PATIENCE = Duration.ofMinutes(5);
 
     /** Too short for members to fall silent, and long enough for the lag to change. */
     private static final Duration PAUSE = Duration.ofSeconds(12);
@@ -55,7 +46,7 @@ class ScriptedDayIT {
         day.sideBySide(List.of(this::atFleet, story("lone", this::atLoneGateway)));
         story("outage", this::brokerDies).play();
         day.feed().close();
-        day.expect("The input has ended", day.applications(), MINUTE, List.of(Claim.exactLag(day.offsets())));
+        day.expect("The input has ended", day.applications(), PATIENCE, List.of(Claim.exactLag(day.offsets())));
 
         List<String> mismatches = day.mismatches(SELECTED.pattern().isEmpty());
         assertThat(mismatches)
@@ -67,8 +58,8 @@ class ScriptedDayIT {
         return SELECTED.matcher(name).find() ? story : () -> {};
     }
 
-    private void expect(Facts application, String step, Duration within) throws InterruptedException {
-        day.expect(application.name() + " " + step, List.of(application), within, Claim.EVERYTHING);
+    private void expect(Facts application, String step) throws InterruptedException {
+        day.expect(application.name() + " " + step, List.of(application), PATIENCE, Claim.EVERYTHING);
     }
 
     private Instances start(String name, View.Role gateway) {
@@ -80,94 +71,93 @@ class ScriptedDayIT {
     private void atFleet() throws Exception {
         Facts bystander = start("bystander", GATEWAY).facts();
         day.sideBySide(List.of(
-                () -> expect(bystander, "has started", MINUTE),
+                () -> expect(bystander, "has started"),
                 story("deployments", this::deploymentsAndRollbacks),
                 story("switch", this::protocolSwitch),
                 story("slow", this::slowVersion),
                 story("rejected", this::rejectedWrites),
                 story("crash", this::crash)));
-        day.expect("Nothing has happened to the bystander", List.of(bystander), MINUTE, List.of(Claim.STEADY_RATES));
+        day.expect("Nothing has happened to the bystander", List.of(bystander), PATIENCE, List.of(Claim.STEADY_RATES));
         story("restart", this::fleetRestarts).play();
     }
 
     private void deploymentsAndRollbacks() throws InterruptedException {
         Instances orders = start("orders", GATEWAY);
-        expect(orders.facts(), "has started", MINUTE);
+        expect(orders.facts(), "has started");
 
         orders.deploy(Pipeline.AUDITED);
-        expect(orders.facts(), "has a new store and a new output", MINUTE);
+        expect(orders.facts(), "has a new store and a new output");
 
         orders.deploy(Pipeline.FIRST);
-        expect(orders.facts(), "was rolled back", MINUTE);
+        expect(orders.facts(), "was rolled back");
 
         orders.deploy(Pipeline.CACHED);
-        day.expect("orders has a third version", List.of(orders.facts()), MINUTE, List.of(Claim.VERSIONS));
+        day.expect("orders has a third version", List.of(orders.facts()), PATIENCE, List.of(Claim.VERSIONS));
 
         orders.deploy(Pipeline.FIRST);
-        day.expect("orders was rolled back again", List.of(orders.facts()), MINUTE, List.of(Claim.VERSIONS));
+        day.expect("orders was rolled back again", List.of(orders.facts()), PATIENCE, List.of(Claim.VERSIONS));
 
         Period refusal = orders.facts().begin(Trouble.REFUSED_VERSION);
         orders.deployInVain(Pipeline.AUDITED);
         day.expect(
                 "orders was refused a version whose store has missed records",
                 List.of(orders.facts()),
-                MINUTE,
+                PATIENCE,
                 List.of(Claim.STATUS));
 
         refusal.end();
         orders.deploy(Pipeline.CACHED);
-        expect(orders.facts(), "has its third version again", MINUTE);
+        expect(orders.facts(), "has its third version again");
     }
 
     private void protocolSwitch() throws InterruptedException {
         Instances payments = day.add("payments", GATEWAY);
         payments.deployClassic(Pipeline.FIRST);
-        expect(payments.facts(), "has started with the classic protocol", TWO_MINUTES);
+        expect(payments.facts(), "has started with the classic protocol");
 
         Period pause = payments.facts().begin(Trouble.PROTOCOL_SWITCH);
         payments.deploy(Pipeline.FIRST);
         pause.end();
-        expect(payments.facts(), "has switched to the streams protocol", TWO_MINUTES);
+        expect(payments.facts(), "has switched to the streams protocol");
 
         // Not at orders, because a second refusal within two minutes is reported for two minutes longer.
         Period refusal = payments.facts().begin(Trouble.REFUSED_VERSION);
         payments.deployInVain(Pipeline.RENAMED_STORE);
-        expect(payments.facts(), "was refused a version that loses its state", MINUTE);
+        expect(payments.facts(), "was refused a version that loses its state");
 
         refusal.end();
         payments.deploy(Pipeline.AUDITED);
-        expect(payments.facts(), "has a version that keeps its state", MINUTE);
+        expect(payments.facts(), "has a version that keeps its state");
     }
 
     private void slowVersion() throws InterruptedException {
-        badVersion("search", Trouble.SLOW_VERSION, Pipeline.SLOW, Pipeline.CACHED, TWO_MINUTES);
+        badVersion("search", Trouble.SLOW_VERSION, Pipeline.SLOW, Pipeline.CACHED);
     }
 
     private void rejectedWrites() throws InterruptedException {
-        badVersion("exports", Trouble.REJECTED_WRITES, Pipeline.OVERSIZED, Pipeline.FIRST, TAKEOVER);
+        badVersion("exports", Trouble.REJECTED_WRITES, Pipeline.OVERSIZED, Pipeline.FIRST);
     }
 
-    private void badVersion(String name, Trouble trouble, Pipeline bad, Pipeline good, Duration recovery)
-            throws InterruptedException {
+    private void badVersion(String name, Trouble trouble, Pipeline bad, Pipeline good) throws InterruptedException {
         Instances application = start(name, GATEWAY);
-        day.expect(name + " has started", List.of(application.facts()), MINUTE, List.of(Claim.VERSIONS));
+        day.expect(name + " has started", List.of(application.facts()), PATIENCE, List.of(Claim.VERSIONS));
 
         Period period = application.facts().begin(trouble);
         application.deploy(bad);
-        expect(application.facts(), "runs the version " + bad, TWO_MINUTES);
+        expect(application.facts(), "runs the version " + bad);
 
         period.end();
         application.deploy(good);
-        expect(application.facts(), "runs the version " + good, recovery);
+        expect(application.facts(), "runs the version " + good);
     }
 
     private void crash() throws InterruptedException {
         Instances invoices = day.add("invoices", GATEWAY);
         ChildJvm process = invoices.startProcess(directory.resolve("state"));
-        expect(invoices.facts(), "has started", MINUTE);
+        expect(invoices.facts(), "has started");
 
         invoices.kill(process);
-        expect(invoices.facts(), "was killed", TWO_MINUTES);
+        expect(invoices.facts(), "was killed");
     }
 
     private void fleetRestarts() throws InterruptedException {
@@ -177,8 +167,8 @@ class ScriptedDayIT {
         viewer.restart();
         List<Facts> all = day.shownBy(viewer);
         day.sideBySide(List.of(
-                () -> day.expect("The charts begin again", all, MINUTE, List.of(Claim.CHART)),
-                () -> day.expect("The gateway and the viewer have restarted", all, MINUTE, Claim.EVERYTHING)));
+                () -> day.expect("The charts begin again", all, PATIENCE, List.of(Claim.CHART)),
+                () -> day.expect("The gateway and the viewer have restarted", all, PATIENCE, Claim.EVERYTHING)));
     }
 
     private void restart(View gateway) {
@@ -217,25 +207,24 @@ class ScriptedDayIT {
         Listener letters = day.closedAtEnd(new Listener(listeners, bootstrap, "in.letters"));
         Instances reports = start("reports", LONE_GATEWAY);
         Facts bystander = start("neighbor", LONE_GATEWAY).facts();
-        day.expect("The lone gateway has its clients", day.shownBy(gateway), MINUTE, Claim.EVERYTHING);
+        day.expect("The lone gateway has its clients", day.shownBy(gateway), PATIENCE, Claim.EVERYTHING);
         joining.end();
 
         listeners.begin(Trouble.LOST_CONSUMER);
-        listeners.note(new Event("left", "", true, Period.lasting(MINUTE)));
+        listeners.note(new Event("left", "", true, Period.lasting(Duration.ofMinutes(1))));
         letters.close();
         reports.poison(day.feed());
         pause(gateway);
         day.sideBySide(List.of(
-                () -> expect(bystander, "has a proxy that was paused", MINUTE),
-                // The deadline counts from the crash.
-                () -> expect(reports.facts(), "has crashed on a record", TWO_MINUTES.minus(PAUSE))));
+                () -> expect(bystander, "has a proxy that was paused"),
+                () -> expect(reports.facts(), "has crashed on a record")));
 
         gateway.process().kill9();
         restart(gateway);
         day.sideBySide(List.of(
-                () -> expect(bystander, "has a restarted proxy", MINUTE),
-                () -> expect(reports.facts(), "is dead, and its proxy has restarted", TWO_MINUTES),
-                () -> expect(listeners, "lacks a consumer, and its proxy has restarted", TWO_MINUTES)));
+                () -> expect(bystander, "has a restarted proxy"),
+                () -> expect(reports.facts(), "is dead, and its proxy has restarted"),
+                () -> expect(listeners, "lacks a consumer, and its proxy has restarted")));
     }
 
     private void brokerDies() throws InterruptedException {
@@ -245,8 +234,8 @@ class ScriptedDayIT {
         all.forEach(each -> each.note(Trouble.OUTAGE, outage));
         day.cluster().broker().kill9();
         day.sideBySide(List.of(
-                () -> day.expect("The broker is dead", running, MINUTE, List.of(Claim.NO_ACTIVITY)),
-                () -> day.expect("The broker stays dead", running, MINUTE, List.of(Claim.DEAD_BROKER)),
+                () -> day.expect("The broker is dead", running, PATIENCE, List.of(Claim.NO_ACTIVITY)),
+                () -> day.expect("The broker stays dead", running, PATIENCE, List.of(Claim.DEAD_BROKER)),
                 // All sessions expire meanwhile.
                 () -> Thread.sleep(Instances.SESSION_TIMEOUT.toMillis())));
 
@@ -255,7 +244,7 @@ class ScriptedDayIT {
                 .<Story>map(each -> () -> day.offsets().awaitProgress(each))
                 .toList());
         outage.end();
-        day.expect("The broker is back", all, TWO_MINUTES, Claim.EVERYTHING);
-        day.expect("The instances have reconnected", running, MINUTE, List.of(Claim.returnAfter(outage)));
+        day.expect("The broker is back", all, PATIENCE, Claim.EVERYTHING);
+        day.expect("The instances have reconnected", running, PATIENCE, List.of(Claim.returnAfter(outage)));
     }
 }
