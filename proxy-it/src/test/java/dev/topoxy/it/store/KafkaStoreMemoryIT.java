@@ -1,6 +1,7 @@
 package dev.topoxy.it.store;
 
 import static dev.topoxy.testkit.proxy.StoreUnderTest.description;
+import static dev.topoxy.testkit.proxy.StoreUnderTest.patient;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -19,7 +20,6 @@ import dev.topoxy.testkit.proxy.ProxyProcess;
 import dev.topoxy.testkit.proxy.StoreUnderTest;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HexFormat;
@@ -87,7 +87,6 @@ class KafkaStoreMemoryIT {
             sidecar.restart();
             member.reconnect();
             Awaitility.await()
-                    .atMost(Duration.ofSeconds(60))
                     .ignoreExceptions()
                     .until(() -> member.describedSource().equals("before"));
             try (ReconnectingMember other = new ReconnectingMember(sidecar.bootstrap(), "sidecar-group")) {
@@ -140,7 +139,7 @@ class KafkaStoreMemoryIT {
     void the_broker_rejects_records_whose_decompressed_size_exceeds_the_limit() throws Exception {
         Map<String, Object> settings = Map.of(
                 "bootstrap.servers", cluster.bootstrap(), "compression.type", "gzip", "max.request.size", 64 << 20);
-        try (StoreUnderTest store = StoreUnderTest.open(cluster.bootstrap(), "store-bomb");
+        try (StoreUnderTest store = StoreUnderTest.open(cluster.bootstrap(), "store-bomb", patient());
                 KafkaProducer<String, byte[]> producer =
                         new KafkaProducer<>(settings, new StringSerializer(), new ByteArraySerializer())) {
             store.push("g", FIRST, description("p", 3));
@@ -155,7 +154,7 @@ class KafkaStoreMemoryIT {
     void groups_that_exceed_the_memory_are_not_overwritten_and_are_loaded_when_memory_is_free() throws Exception {
         int groups = 150;
         HeapShare smallShare = HeapShare.ofBytes(50_000);
-        try (StoreUnderTest large = StoreUnderTest.open(cluster.bootstrap(), "store-little")) {
+        try (StoreUnderTest large = StoreUnderTest.open(cluster.bootstrap(), "store-little", patient())) {
             for (int from = 0; from < groups; from += 25) {
                 CompletableFuture<?>[] pushes = IntStream.range(from, from + 25)
                         .mapToObj(i -> large.pushAsync("g" + i, FIRST, description("p" + i, 20)))
@@ -163,7 +162,7 @@ class KafkaStoreMemoryIT {
                 CompletableFuture.allOf(pushes).get(60, TimeUnit.SECONDS);
             }
             try (StoreUnderTest small = StoreUnderTest.open(smallShare, cluster.bootstrap(), "store-little")) {
-                Awaitility.await().atMost(Duration.ofSeconds(60)).until(small::isLoaded);
+                Awaitility.await().until(small::isLoaded);
                 assertThat(small.groups()).isBetween(50, 140);
                 assertThat(smallShare.used()).isLessThanOrEqualTo(smallShare.capacity());
                 int known = first(groups, small::knows);
@@ -183,7 +182,6 @@ class KafkaStoreMemoryIT {
                     }
                 }
                 Awaitility.await()
-                        .atMost(Duration.ofSeconds(60))
                         .ignoreExceptions()
                         .untilAsserted(() -> {
                             assertThat(small.get(omitted, FIRST)).contains(description("p" + other, 20));
@@ -205,7 +203,7 @@ class KafkaStoreMemoryIT {
             admin.createTopics(List.of(new NewTopic(topic, 1, (short) 1).configs(configs)))
                     .all()
                     .get(30, TimeUnit.SECONDS);
-            try (StoreUnderTest large = StoreUnderTest.open(cluster.bootstrap(), topic);
+            try (StoreUnderTest large = StoreUnderTest.open(cluster.bootstrap(), topic, patient());
                     StoreUnderTest small = StoreUnderTest.open(smallShare, cluster.bootstrap(), topic)) {
                 large.push("g", FIRST, description("p", 200));
                 Awaitility.await().until(() -> small.knows("g"));
@@ -216,7 +214,6 @@ class KafkaStoreMemoryIT {
                         .all()
                         .get(30, TimeUnit.SECONDS);
                 Awaitility.await()
-                        .atMost(Duration.ofSeconds(30))
                         .ignoreExceptions()
                         .until(() -> small.get("g", FIRST).isEmpty());
                 Awaitility.await().until(() -> small.requestsPush("g", FIRST));

@@ -6,6 +6,7 @@ import dev.topoxy.core.sasl.Credentials;
 import dev.topoxy.core.sasl.LoginSettings;
 import dev.topoxy.core.tls.Secret;
 import dev.topoxy.filters.client.KafkaAccess;
+import dev.topoxy.filters.description.TopologyDescriptionSettings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -50,6 +51,16 @@ class TopicSettingsTest {
         assertThat(TopicSettings.of(Map.of("producer.enable.idempotence", "true"), CLUSTER)
                         .producer())
                 .containsEntry("enable.idempotence", "true");
+    }
+
+    @Test
+    void by_default_a_write_gives_up_before_the_plugin_timeout() {
+        ProducerConfig producer =
+                new ProducerConfig(TopicSettings.of(Map.of(), CLUSTER).producer());
+        Duration pluginTimeout = TopologyDescriptionSettings.DEFAULT_PLUGIN_TIMEOUT;
+
+        assertThat(Duration.ofMillis(producer.getLong("max.block.ms"))).isLessThan(pluginTimeout);
+        assertThat(Duration.ofMillis(producer.getInt("delivery.timeout.ms"))).isLessThan(pluginTimeout);
     }
 
     @Test
