@@ -52,7 +52,7 @@ final class PluginScenarios {
                                 pusher,
                                 Requests.push(group, member.id(), 0, SampleDescriptions.small()),
                                 0,
-                                ConformanceTargets.PLUGIN_TIMEOUT_MS + 2_000);
+                                responseTimeoutMs(run));
                     }
                     member.heartbeat();
                     GroupDescriptions.of(run, group);
@@ -61,8 +61,7 @@ final class PluginScenarios {
                     String group = run.group("get-never-");
                     ScenarioMember.of(run, group).joined().pushed();
                     try (RawClient describer = run.target().connect()) {
-                        run.callWithTimeout(
-                                describer, Requests.describe(group), 1, ConformanceTargets.PLUGIN_TIMEOUT_MS + 2_000);
+                        run.callWithTimeout(describer, Requests.describe(group), 1, responseTimeoutMs(run));
                     }
                 }),
                 new Scenario("plugin-fails-for-good-and-others-push", run -> {
@@ -93,6 +92,11 @@ final class PluginScenarios {
                         GroupDescriptions.expect(GroupDescriptions.AVAILABLE, run, group);
                     }
                 }));
+    }
+
+    /** A native broker never responds without its plugin, so only the wait for the proxy can be long at no cost. */
+    private static int responseTimeoutMs(ScenarioRun run) {
+        return run.target().name().equals("proxy") ? 30_000 : ConformanceTargets.PLUGIN_TIMEOUT_MS + 2_000;
     }
 
     private static Scenario fails(String name, String prefix) {

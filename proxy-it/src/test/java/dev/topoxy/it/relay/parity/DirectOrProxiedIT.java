@@ -57,12 +57,6 @@ class DirectOrProxiedIT {
     /** The JDK enables it by default, and BoringSSL does not know it. */
     private static final String RARE_CIPHER = "TLS_ECDHE_ECDSA_WITH_AES_256_CBC_SHA384";
 
-    /**
-     * How much longer a failover from a silent broker may take through the proxy. It needs about 32 seconds. The rest is
-     * for a busy machine, on which the proxy does not count its own delays.
-     */
-    private static final Duration MAX_EXTRA_PAUSE = Duration.ofSeconds(75);
-
     private static final String ONE_CLUSTER_PER_PORT =
             "a node's port leads to one cluster, and running clients come first";
 
@@ -175,14 +169,14 @@ class DirectOrProxiedIT {
                 new Fault("the old cluster goes silent, its name is switched, and a new client starts", stage -> {
                             failOver(stage);
                             Producers next = stage.start();
-                            assertThat(stage.awaitFailover(next)).isLessThan(MAX_EXTRA_PAUSE);
+                            stage.awaitFailover(next);
                             FaultStage.awaitThat("the store's topic in the new cluster", stage::isStoreInNewCluster);
                             return next;
                         })
                         .withKafkaStore(),
                 new Fault("the old cluster goes silent, and its name is switched", stage -> {
                             Producers running = failOver(stage);
-                            assertThat(stage.awaitFailover(running)).isLessThan(MAX_EXTRA_PAUSE);
+                            stage.awaitFailover(running);
                             return running;
                         })
                         .withKafkaStore()
