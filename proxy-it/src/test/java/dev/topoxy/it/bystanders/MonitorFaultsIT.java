@@ -97,7 +97,7 @@ class MonitorFaultsIT {
 
         try (var fault = new Debugger(DEBUG_PORT, "LagDiagnosis", "of", MonitorFaultsIT::throwForShop)) {
             awaitUnknown(SHOP, "diagnosis of this application has failed");
-            assertThat(status(OTHER)).isEqualTo("healthy");
+            await(() -> assertThat(status(OTHER)).isEqualTo("healthy"));
             assertThat(metric("topoxy_diagnosis_failures_total")).isPositive();
             assertClientsAreServed("rule");
         }

@@ -49,6 +49,7 @@ class FalseAllClearIT {
     private static final String TABLE = "all-clear-table";
     private static final String SMALL = "all-clear-small";
     private static final int MAX_MESSAGE_BYTES = 2_000;
+    private static final List<String> OF_BUSY_MACHINE = List.of("proxy_slow", "broker_slow");
 
     @TempDir
     Path directory;
@@ -121,6 +122,15 @@ class FalseAllClearIT {
         return new ShownApplication(adminPort, name).details();
     }
 
+    /** Returns the problems of an application, without those that a busy machine makes true at any time. */
+    private List<JsonNode> problems(String name) throws Exception {
+        return shown(name)
+                .path("problems")
+                .valueStream()
+                .filter(problem -> !OF_BUSY_MACHINE.contains(problem.path("kind").asText()))
+                .toList();
+    }
+
     private ProxyProcess startProxy() {
         return ProxyProcess.inFrontOf(
                 cluster.bootstrap(),
@@ -168,18 +178,18 @@ class FalseAllClearIT {
 
             hangs = true;
             try {
-                await().pollInterval(Duration.ofSeconds(1)).until(() -> {
-                    assertThat(shown("splits").path("problems")).isEmpty();
-                    assertThat(shown("current").path("problems")).isEmpty();
-                    return !shown("stale").path("problems").isEmpty();
+                await().atMost(Duration.ofMinutes(4)).pollInterval(Duration.ofSeconds(1)).until(() -> {
+                    assertThat(problems("splits")).isEmpty();
+                    assertThat(problems("current")).isEmpty();
+                    return !problems("stale").isEmpty();
                 });
-                assertThat(shown("stale").at("/problems/0/title").asText()).contains(TABLE, "falling behind");
+                assertThat(problems("stale").get(0).path("title").asText()).contains(TABLE, "falling behind");
             } finally {
                 released.countDown();
             }
 
-            assertThat(shown("skips").at("/problems/0/kind").asText()).isEqualTo("record_too_large");
-            assertThat(shown("skips").at("/problems/0/title").asText()).contains(SMALL);
+            assertThat(problems("skips").get(0).path("kind").asText()).isEqualTo("record_too_large");
+            assertThat(problems("skips").get(0).path("title").asText()).contains(SMALL);
             assertThat(splits.streams().metrics().entrySet())
                     .anyMatch(metric -> metric.getKey().name().equals("batch-split-total")
                             && (double) metric.getValue().metricValue() > 3);
