@@ -63,7 +63,6 @@ class ProtocolCheckIT {
             awaitAnswer(two, "unknown", "topic_patterns");
             Path files = directory.resolve("export");
             Awaitility.await()
-                    .atMost(Duration.ofSeconds(60))
                     .untilAsserted(() -> assertThat(run("export", "--directory=" + files))
                             .contains("check-plain.topology.txt (partial)"));
             assertThat(files.resolve("check-plain.topology.txt")).content().contains("check-plain-in");
@@ -121,7 +120,6 @@ class ProtocolCheckIT {
         try (Admin brokers = cluster.admin()) {
             List<String> ids = List.of(fixed.applicationId(), views.applicationId());
             Awaitility.await()
-                    .atMost(Duration.ofSeconds(60))
                     .until(() -> brokers.describeClassicGroups(ids).all().get().values().stream()
                             .allMatch(group -> group.members().isEmpty()));
         }
@@ -200,7 +198,6 @@ class ProtocolCheckIT {
 
     private void awaitAnswer(StreamsApp application, String result, String subject) {
         Awaitility.await()
-                .atMost(Duration.ofSeconds(60))
                 .pollInterval(Duration.ofSeconds(1))
                 .ignoreExceptionsInstanceOf(CommandException.class)
                 .untilAsserted(() -> {

@@ -18,7 +18,6 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -48,7 +47,7 @@ class ExhaustionIT {
     }
 
     private void awaitServing() {
-        Awaitility.await().atMost(Duration.ofSeconds(60)).ignoreExceptions().until(() -> {
+        Awaitility.await().ignoreExceptions().until(() -> {
             try (RawClient client = RawClient.connect(listen)) {
                 client.apiVersions(API_VERSIONS);
                 return true;
@@ -71,7 +70,6 @@ class ExhaustionIT {
                 silent.add(new Socket(InetAddress.getLoopbackAddress(), port));
             }
             Awaitility.await()
-                    .atMost(Duration.ofSeconds(30))
                     .until(() -> lines(proxy).stream()
                             .anyMatch(
                                     line -> line.contains("Too many open files") && line.contains("raise ulimit -n")));

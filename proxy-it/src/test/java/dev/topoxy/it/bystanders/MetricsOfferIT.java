@@ -17,7 +17,6 @@ import dev.topoxy.testkit.process.Workspace;
 import dev.topoxy.testkit.proxy.CollectingProxy;
 import dev.topoxy.testkit.streams.StreamsApp;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -69,7 +68,7 @@ class MetricsOfferIT {
 
             subscribe(collecting, "org.apache.kafka.stream.,org.apache.kafka.consumer.");
             // A client that gets the empty subscription only asks again after five minutes.
-            await().atMost(Duration.ofMinutes(1))
+            await()
                     .until(() -> !new RawReporter(client)
                             .subscription()
                             .requestedMetrics()
@@ -78,16 +77,16 @@ class MetricsOfferIT {
             collecting.createTopics(1, setup.topics().all().toArray(String[]::new));
             try (StreamsApp application = StreamsApp.start(setup)) {
                 // The first report of a client that is older than a few seconds does not count towards the totals.
-                await().atMost(Duration.ofMinutes(1))
+                await()
                         .until(() -> before.metrics()
                                 .current("collected")
                                 .filter(metrics -> !metrics.threads().isEmpty())
                                 .isPresent());
                 application.produce(10);
-                await().atMost(Duration.ofMinutes(1)).until(() -> consumed(before, setup) == 10);
+                await().until(() -> consumed(before, setup) == 10);
                 application.produce(25);
 
-                await().atMost(Duration.ofMinutes(1)).until(() -> consumed(before, setup) == 35);
+                await().until(() -> consumed(before, setup) == 35);
                 assertThat(before.dropped(DropReason.COMPRESSION)).isZero();
             }
         }

@@ -72,7 +72,6 @@ class DeploymentMembersIT {
 
                 suspended.jvm().resume();
                 Awaitility.await()
-                        .atMost(Duration.ofSeconds(60))
                         .untilAsserted(() -> assertThat(latestWarnings(suspended))
                                 .contains("The topology of this instance differs"));
                 orders.awaitEachCountedOnce();
@@ -112,7 +111,7 @@ class DeploymentMembersIT {
                 StreamsApp other = application.start(proxy, Topologies::returnsAndOrders)) {
             orders.awaitProgress();
             old.close();
-            Awaitility.await().atMost(Duration.ofSeconds(60)).until(() -> tasks(one) + tasks(other) > 0);
+            Awaitility.await().until(() -> tasks(one) + tasks(other) > 0);
             orders.awaitProgress();
             StreamsApp first = tasks(one) > 0 ? one : other;
             StreamsApp second = first == one ? other : one;

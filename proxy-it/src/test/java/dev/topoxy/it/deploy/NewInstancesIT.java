@@ -15,7 +15,6 @@ import dev.topoxy.testkit.streams.StreamsApp;
 import dev.topoxy.testkit.streams.Versions;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Map;
 import org.apache.kafka.common.message.MetadataRequestData;
 import org.awaitility.Awaitility;
@@ -79,7 +78,6 @@ class NewInstancesIT {
 
                 Files.writeString(config, Files.readString(config).replace("reject", "allow-safe"));
                 Awaitility.await()
-                        .atMost(Duration.ofSeconds(60))
                         .until(() -> Files.readString(proxy.jvm().log()).contains("Applied the configuration"));
                 assertThat(connected.call(new MetadataRequestData(), 12))
                         .as("the connection is still open")

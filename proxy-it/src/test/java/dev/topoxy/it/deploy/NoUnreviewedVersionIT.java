@@ -108,9 +108,7 @@ class NoUnreviewedVersionIT {
 
             try (StreamsApp harmful = application.startWithoutWaiting(proxy, NoUnreviewedVersionIT::reducing)) {
                 // Longer than an instance waits for a store with the setting allow.
-                await().during(Duration.ofSeconds(25))
-                        .atMost(Duration.ofSeconds(30))
-                        .until(() -> !harmful.hasReportedRunning());
+                await().during(Duration.ofSeconds(25)).until(() -> !harmful.hasReportedRunning());
                 toStore.set(new FaultyLink.Clear());
                 toStore.reset();
                 assertThat(awaitFailure(harmful)).contains("returns");

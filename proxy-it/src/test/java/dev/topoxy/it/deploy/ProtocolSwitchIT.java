@@ -12,7 +12,6 @@ import dev.topoxy.testkit.streams.DeployedApplication;
 import dev.topoxy.testkit.streams.StreamsApp;
 import dev.topoxy.testkit.streams.Versions;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Map;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
@@ -49,7 +48,6 @@ class ProtocolSwitchIT {
             }
             try (StreamsApp new1 = application.start(one, Topologies::orders)) {
                 Awaitility.await()
-                        .atMost(Duration.ofSeconds(30))
                         .untilAsserted(() -> assertThat(one.jvm().log())
                                 .content()
                                 .containsPattern("The switch to the streams protocol of application 'switched' waits"

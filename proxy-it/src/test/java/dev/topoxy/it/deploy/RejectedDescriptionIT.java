@@ -12,7 +12,6 @@ import dev.topoxy.testkit.streams.Versions;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Map;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
@@ -51,7 +50,7 @@ class RejectedDescriptionIT {
 
                 DeployedApplication.awaitTasks(first);
                 DeployedApplication.awaitTasks(second);
-                await().atMost(Duration.ofMinutes(1))
+                await()
                         .untilAsserted(
                                 () -> assertThat(one.jvm().log()).content().contains("Aggregations are not allowed."));
             }

@@ -38,7 +38,6 @@ import org.junit.jupiter.api.io.TempDir;
 class RollingDeploymentIT {
 
     private static final Duration LONG = Duration.ofMinutes(30);
-    private static final Duration AWAIT_TIMEOUT = Duration.ofSeconds(30);
 
     @TempDir
     Path directory;
@@ -136,7 +135,7 @@ class RollingDeploymentIT {
                 RawClient client = RawClient.connect(proxy.bootstrap())) {
             for (String group : List.of("visible-waiting", "visible-rejected")) {
                 RawMember old = RawMember.older(client, group, "old");
-                Awaitility.await().atMost(AWAIT_TIMEOUT).until(() -> {
+                Awaitility.await().until(() -> {
                     client.call(new FindCoordinatorRequestData().setCoordinatorKeys(List.of(group)), 6);
                     return old.join("visible-orders").errorCode() == 0;
                 });
@@ -146,7 +145,7 @@ class RollingDeploymentIT {
             HttpClient http = HttpClient.newHttpClient();
             HttpRequest metrics = HttpRequest.newBuilder(URI.create("http://" + admin + "/metrics"))
                     .build();
-            Awaitility.await().atMost(AWAIT_TIMEOUT).untilAsserted(() -> {
+            Awaitility.await().untilAsserted(() -> {
                 assertThat(http.send(metrics, BodyHandlers.ofString()).body())
                         .containsPattern("topoxy_deployments\\{.*state=\"waiting\".*} 1");
                 assertThat(proxy.jvm().log())

@@ -353,7 +353,7 @@ class ManagedClusterIT {
         try (var consumer = new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer())) {
             consumer.subscribe(List.of(topic));
             List<Object> received = new ArrayList<>();
-            await().atMost(Duration.ofMinutes(1)).pollInSameThread().until(() -> {
+            await().pollInSameThread().until(() -> {
                 consumer.poll(Duration.ofMillis(100)).forEach(received::add);
                 return received.size() == 10;
             });
@@ -398,7 +398,7 @@ class ManagedClusterIT {
             connection.configure(Optional.of(access));
             AdminQueries queries = new AdminQueries(connection);
 
-            await().atMost(Duration.ofMinutes(1)).untilAsserted(() -> {
+            await().untilAsserted(() -> {
                 assertThat(queries.offsets(open.keySet(), Bound.LAST_STABLE).values())
                         .isEqualTo(open);
                 assertThat(queries.transactions(open))

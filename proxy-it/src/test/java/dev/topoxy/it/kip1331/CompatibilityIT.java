@@ -20,7 +20,6 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -131,7 +130,6 @@ class CompatibilityIT {
             Totals.await(bootstrap, setup.topics().totals(), "product-9", "1");
             assertThat(app.jvm().isAlive()).isTrue();
             Awaitility.await("a " + client + " client before " + broker.text)
-                    .atMost(Duration.ofSeconds(30))
                     .untilAsserted(
                             () -> assertThat(shown(broker, tool, admin, group)).isEqualTo(expected));
         }

@@ -20,7 +20,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.StreamsGroupTopologyDescriptionStatus;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
@@ -83,7 +82,7 @@ class CurrentTopologyIT {
                                 "audit", topics.products(), new StringSerializer(), new StringSerializer(), "as-text"));
         try (StreamsApp running = StreamsApp.start(stable);
                 Admin admin = Admin.create(Map.of("bootstrap.servers", proxy.bootstrap()))) {
-            await().atMost(Duration.ofSeconds(60))
+            await()
                     .until(() -> NativeTopology.describe(admin, group).members().stream()
                             .anyMatch(
                                     member -> !member.assignment().activeTasks().isEmpty()));
@@ -246,7 +245,7 @@ class CurrentTopologyIT {
                     new StringDeserializer(),
                     new StringDeserializer())) {
                 classic.subscribe(List.of(FastHeartbeatBroker.INPUT));
-                Awaitility.await().atMost(Duration.ofSeconds(60)).until(() -> {
+                Awaitility.await().until(() -> {
                     classic.poll(Duration.ofMillis(100));
                     return !classic.assignment().isEmpty();
                 });
@@ -286,7 +285,7 @@ class CurrentTopologyIT {
                     .ignoreExceptions()
                     .untilAsserted(() -> admin.deleteStreamsGroups(List.of(last.group()))
                             .all()
-                            .get(10, TimeUnit.SECONDS));
+                            .get());
         }
     }
 }

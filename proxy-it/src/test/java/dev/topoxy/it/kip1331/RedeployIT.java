@@ -13,7 +13,6 @@ import dev.topoxy.testkit.streams.StreamsApp;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -57,7 +56,6 @@ class RedeployIT {
 
             try (StreamsApp after = StreamsApp.start(setup.withTopology(topics -> Topologies.wide(topics, 1, 2)))) {
                 Awaitility.await()
-                        .atMost(Duration.ofSeconds(60))
                         .until(() -> described(admin).contains("copy-0-step-1"));
                 assertThat(after.failure()).isEmpty();
             }

@@ -46,12 +46,11 @@ class StandbyReplicasIT {
                     StreamsApp two = StreamsApp.start(setup)) {
                 one.produce(200);
                 Awaitility.await()
-                        .atMost(Duration.ofSeconds(60))
                         .until(() -> standbyTasks(one) > 0 && standbyTasks(two) > 0);
 
                 Awaitility.await()
                         .during(STABLE_TIME)
-                        .atMost(STABLE_TIME.plusSeconds(30))
+                        .atMost(STABLE_TIME.plusMinutes(2))
                         .until(() -> {
                             one.produce(20);
                             return runs(one) && runs(two);

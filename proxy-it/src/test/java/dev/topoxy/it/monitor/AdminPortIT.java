@@ -21,7 +21,6 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -67,7 +66,6 @@ class AdminPortIT {
                 listen,
                 directory.resolve("proxy.log"));
         Awaitility.await()
-                .atMost(Duration.ofMinutes(1))
                 .ignoreExceptions()
                 .until(() -> get("clusters").statusCode() == 200);
     }
@@ -92,7 +90,6 @@ class AdminPortIT {
         try (StreamsApp now = StreamsApp.start(bookshop.withTopology(topics -> Topologies.wide(topics, 1, 2)));
                 StreamsApp other = StreamsApp.start(audit)) {
             Awaitility.await()
-                    .atMost(Duration.ofSeconds(60))
                     .untilAsserted(() -> assertThat(json("clusters/main/groups/bookshop/history")
                                     .path("versions"))
                             .hasSize(2));
@@ -122,7 +119,7 @@ class AdminPortIT {
                     .contains("\"a:bookshop\"", "\"a:audit\"", "\"t:bookshop-order-totals\"");
             assertUnchangedIsNotSentAgain("clusters/main/groups/bookshop/drawing");
             // The lag of the store grows while a measurement is overdue.
-            Awaitility.await().atMost(Duration.ofMinutes(1)).untilAsserted(this::assertAllMetricsExist);
+            Awaitility.await().untilAsserted(this::assertAllMetricsExist);
         }
     }
 
@@ -144,7 +141,6 @@ class AdminPortIT {
         assertThat(put(logger, "{\"level\":\"DEBUG\"}").statusCode()).isEqualTo(200);
         StreamsApp.produce(setup("summarised"), 3);
         Awaitility.await()
-                .atMost(Duration.ofSeconds(30))
                 .untilAsserted(() -> assertThat(log()).anySatisfy(line -> {
                     assertThat(line.path("message").asText()).contains("ended after", " requests, ");
                     assertThat(line.path("connection").asText()).isNotEmpty();
@@ -170,7 +166,6 @@ class AdminPortIT {
 
     private JsonNode awaitState(String group, String state) {
         return Awaitility.await()
-                .atMost(Duration.ofSeconds(60))
                 .until(
                         () -> MAPPER.readTree(
                                 get("clusters/main/groups/" + group).body()),

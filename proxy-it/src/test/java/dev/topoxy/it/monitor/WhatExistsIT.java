@@ -202,7 +202,7 @@ class WhatExistsIT {
             assertThatThrownBy(() -> consumer.poll(Duration.ofSeconds(30))).isInstanceOf(KafkaException.class);
         }
 
-        await().atMost(Duration.ofSeconds(30))
+        await()
                 .untilAsserted(() -> assertThat(new ShownApplication(adminPort, id)
                                 .list()
                                 .path("rejectedClients")

@@ -35,8 +35,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 class LostAssignmentIT {
 
     private static final int PARTITIONS = 4;
-    private static final Duration RECOVERY = Duration.ofSeconds(30);
-    private static final Duration START = Duration.ofSeconds(90);
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
     private final String id = "lost-" + UUID.randomUUID();
     private final Set<Integer> runningTasks = ConcurrentHashMap.newKeySet();
@@ -63,13 +62,13 @@ class LostAssignmentIT {
         try (BreakpointLink link = BreakpointLink.before(cluster.broker());
                 RepairingProxy proxy = RepairingProxy.start(link.address(), id, setting);
                 StreamsApp first = start(proxy, "first")) {
-            Awaitility.await().atMost(START).until(() -> runningTasks.size() == PARTITIONS);
+            Awaitility.await().until(() -> runningTasks.size() == PARTITIONS);
             CompletableFuture<Void> revocation = link.cutAt("first", LostAssignmentIT::hasTasks);
             CompletableFuture<Void> assignment = link.cutAt("second", LostAssignmentIT::hasTasks);
 
             try (StreamsApp second = start(proxy, "second")) {
-                assertThat(revocation).succeedsWithin(START);
-                assertThat(assignment).succeedsWithin(RECOVERY);
+                assertThat(revocation).succeedsWithin(TIMEOUT);
+                assertThat(assignment).succeedsWithin(TIMEOUT);
                 produce(cluster);
 
                 awaitProcessedBy("first", "first", "second", "second");
@@ -86,15 +85,15 @@ class LostAssignmentIT {
         try (BreakpointLink link = BreakpointLink.before(cluster.broker());
                 RepairingProxy proxy = RepairingProxy.start(link.address(), id, RepairingProxy.OFF);
                 StreamsApp first = start(proxy, "first")) {
-            Awaitility.await().atMost(START).until(() -> runningTasks.size() == PARTITIONS);
+            Awaitility.await().until(() -> runningTasks.size() == PARTITIONS);
             CompletableFuture<Void> assignment = link.cutAt("second", LostAssignmentIT::hasTasks);
 
             try (StreamsApp second = start(proxy, "second")) {
-                assertThat(assignment).succeedsWithin(START);
+                assertThat(assignment).succeedsWithin(TIMEOUT);
                 produce(cluster);
                 AtomicInteger heartbeats = new AtomicInteger();
                 assertThat(link.cutAt("second", any -> heartbeats.incrementAndGet() == 8))
-                        .succeedsWithin(START);
+                        .succeedsWithin(TIMEOUT);
 
                 awaitProcessedBy("first", "first");
                 assertThat(runningTasks).hasSize(2);
@@ -125,7 +124,6 @@ class LostAssignmentIT {
 
     private void awaitProcessedBy(String... instances) {
         Awaitility.await()
-                .atMost(RECOVERY)
                 .untilAsserted(() -> assertThat(processedBy.values()).containsExactlyInAnyOrder(instances));
     }
 

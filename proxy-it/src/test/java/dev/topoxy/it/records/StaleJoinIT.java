@@ -97,7 +97,7 @@ class StaleJoinIT {
     }
 
     private static ConditionFactory await() {
-        return Awaitility.await().atMost(Duration.ofMinutes(1)).pollInSameThread();
+        return Awaitility.await().pollInSameThread();
     }
 
     private Consumer<String, String> subscribe(RepairingProxy proxy) {

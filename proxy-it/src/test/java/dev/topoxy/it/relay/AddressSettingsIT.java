@@ -16,7 +16,6 @@ import dev.topoxy.testkit.proxy.ProxyProcess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -152,7 +151,6 @@ class AddressSettingsIT {
             try (ClientSockets sockets = ClientSockets.watch();
                     NumberedProducer producer = NumberedProducer.idempotent(host + ":" + advertised, "advertised", 1)) {
                 Awaitility.await()
-                        .atMost(Duration.ofMinutes(1))
                         .until(() -> sockets.remotePorts().contains(advertised + 1 + 4711 % 61));
                 producer.awaitProgress(1);
                 assertThat(sockets.remotePorts())

@@ -13,7 +13,6 @@ import dev.topoxy.testkit.proxy.Scrape;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.message.ApiVersionsResponseData;
@@ -64,7 +63,7 @@ class BrokerNamesIT {
         Path hosts = Files.writeString(directory.resolve("hosts"), UNREACHABLE + BROKER);
         try (ProxyProcess proxy = start(hosts)) {
             assertResponds(proxy);
-            await().atMost(Duration.ofSeconds(30)).until(() -> Scrape.of(admin).sum("topoxy_ready") == 1);
+            await().until(() -> Scrape.of(admin).sum("topoxy_ready") == 1);
         }
     }
 

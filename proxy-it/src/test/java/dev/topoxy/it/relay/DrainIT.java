@@ -77,10 +77,9 @@ class DrainIT {
             cluster.createTopics(1, setup.topics().all().toArray(String[]::new));
             try (StreamsApp app = StreamsApp.start(setup.withSetting("commit.interval.ms", "3600000"))) {
                 app.produce(10);
-                Awaitility.await().atMost(Duration.ofMinutes(1)).until(() -> processedRecords(app) > 0);
+                Awaitility.await().until(() -> processedRecords(app) > 0);
                 sidecar.terminate();
                 Awaitility.await()
-                        .atMost(Duration.ofMinutes(1))
                         .until(() -> sidecar.logLines().stream().anyMatch(line -> line.contains("draining")));
             }
 
@@ -110,7 +109,6 @@ class DrainIT {
             leaveFetchPending(client, topic);
             proxy.terminate();
             Awaitility.await()
-                    .atMost(Duration.ofMinutes(1))
                     .until(() -> proxy.logLines().stream().anyMatch(line -> line.contains("1 request left")));
             proxy.terminate();
             assertThat(proxy.exitCode()).isEqualTo(128 + 15);

@@ -39,7 +39,10 @@ import org.junit.jupiter.params.provider.MethodSource;
 class FaultsIT {
 
     private static final int BATCH = 100;
-    private static final Duration SOON = Duration.ofSeconds(2);
+
+    /** Less than the five seconds after which the proxy gives up waiting for a client to close its side. */
+    private static final Duration SOON = Duration.ofSeconds(4);
+
     private static final FaultyLink.Mode CLEAR = new FaultyLink.Clear();
 
     private static final KafkaCluster cluster = ThreeBrokers.cluster();

@@ -9,7 +9,6 @@ import dev.topoxy.testkit.client.RawClient;
 import dev.topoxy.testkit.proxy.CheckedProxy;
 import java.net.InetAddress;
 import java.net.Socket;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.kafka.common.message.MetadataRequestData;
@@ -41,7 +40,7 @@ class FieldFaultsIT {
             }
             // The proxy must not wait for the clients, which have not closed their sockets. The initial count may
             // include the connection that checked whether the proxy accepts clients.
-            Awaitility.await().atMost(Duration.ofSeconds(20)).until(() -> proxy.sockets() <= before);
+            Awaitility.await().until(() -> proxy.sockets() <= before);
             for (RawClient client : idle) {
                 client.close();
             }

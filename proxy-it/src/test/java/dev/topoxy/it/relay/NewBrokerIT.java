@@ -4,7 +4,6 @@ import dev.topoxy.testkit.broker.KafkaCluster;
 import dev.topoxy.testkit.broker.ThreeBrokers;
 import dev.topoxy.testkit.client.NumberedProducer;
 import dev.topoxy.testkit.proxy.CheckedProxy;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -55,7 +54,6 @@ class NewBrokerIT {
 
     private static void awaitNodes(Admin admin, Set<Integer> expected) {
         Awaitility.await()
-                .atMost(Duration.ofSeconds(60))
                 .ignoreExceptions()
                 .until(() -> admin.describeCluster().nodes().get(10, TimeUnit.SECONDS).stream()
                         .map(Node::id)

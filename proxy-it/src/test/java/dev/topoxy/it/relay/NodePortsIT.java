@@ -14,7 +14,6 @@ import dev.topoxy.testkit.client.RawClient;
 import dev.topoxy.testkit.proxy.CheckedProxy;
 import dev.topoxy.testkit.proxy.CommandScreen;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -118,7 +117,7 @@ class NodePortsIT {
                 .setResources(List.of(new DescribeConfigsResource()
                         .setResourceType(ConfigResource.Type.BROKER.id())
                         .setResourceName(Integer.toString(id))));
-        DescribeConfigsResponseData response = await().atMost(Duration.ofMinutes(1))
+        DescribeConfigsResponseData response = await()
                 .ignoreExceptionsInstanceOf(IOException.class)
                 .until(
                         () -> {

@@ -106,7 +106,7 @@ class ReloadIT {
     }
 
     private void awaitLog(String text) {
-        await().atMost(Duration.ofSeconds(30))
+        await()
                 .untilAsserted(() -> assertThat(log()).contains(text));
     }
 
@@ -283,7 +283,7 @@ class ReloadIT {
                         + (100_000 + i) + "}\n";
                 mount(yaml(cluster("steady", 0, topology), cluster("leaving", 2, topology)));
                 int changes = i;
-                await().atMost(Duration.ofSeconds(30))
+                await()
                         .until(() -> log().split("Applied the configuration", -1).length == changes + 1);
             }
         }

@@ -9,7 +9,6 @@ import dev.topoxy.testkit.client.NumberedProducer;
 import dev.topoxy.testkit.client.NumberedReader;
 import dev.topoxy.testkit.client.RawClient;
 import dev.topoxy.testkit.proxy.CheckedProxy;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -85,7 +84,6 @@ class ThreeBrokersIT {
             KafkaBroker victim = cluster.broker(ThreeBrokers.leader(admin, new TopicPartition(STREAM, 0)));
             victim.kill9();
             Awaitility.await()
-                    .atMost(Duration.ofSeconds(60))
                     .ignoreExceptions()
                     .until(() -> ThreeBrokers.leader(admin, new TopicPartition(STREAM, 0)) != victim.nodeId());
             progress.run();

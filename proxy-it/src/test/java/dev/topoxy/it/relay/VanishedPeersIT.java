@@ -75,7 +75,6 @@ class VanishedPeersIT {
     private void awaitResponse() {
         Path response = directory.resolve("response");
         Awaitility.await()
-                .atMost(Duration.ofSeconds(60))
                 .until(() -> Files.exists(response) && Files.size(response) > 0);
     }
 

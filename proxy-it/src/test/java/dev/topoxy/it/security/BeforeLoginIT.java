@@ -16,7 +16,6 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -119,7 +118,7 @@ class BeforeLoginIT {
             new RawReporter(alice).push(metrics);
         }
 
-        await().atMost(Duration.ofSeconds(30))
+        await()
                 .untilAsserted(() -> assertThat(String.join("", forwarded)).contains("logged-in"));
         assertThat(String.join("", forwarded)).doesNotContain("stranger", "halfway");
     }

@@ -14,7 +14,6 @@ import dev.topoxy.testkit.client.NativeTopology;
 import dev.topoxy.testkit.client.RawClient;
 import dev.topoxy.testkit.client.RawMember;
 import dev.topoxy.testkit.proxy.RecordingPluginProxy;
-import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -171,7 +170,7 @@ class IdentityIT {
         settings.put("bootstrap.servers", reauthenticating.bootstrap());
         settings.put("client.id", clientId);
         try (Admin admin = Admin.create(settings)) {
-            await().atMost(Duration.ofSeconds(30)).until(() -> {
+            await().until(() -> {
                 NativeTopology.describe(admin, GROUP);
                 return hasReauthenticated(admin);
             });

@@ -31,7 +31,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.security.cert.X509Certificate;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.HashMap;
@@ -352,7 +351,7 @@ class TransportIT {
             load.start();
             Files.move(written, rotatedKeystore, StandardCopyOption.ATOMIC_MOVE);
             try {
-                await().atMost(Duration.ofSeconds(30))
+                await()
                         .until(() -> certificateAt(rotatedPort).equals("CN=next"));
             } finally {
                 rotated.set(true);

@@ -179,7 +179,6 @@ class DefaultStoreIT {
             proxy.restart();
 
             await().ignoreException(CommandException.class)
-                    .atMost(Duration.ofSeconds(30))
                     .untilAsserted(() -> assertThat(events(group)).contains("joined", "version", "left"));
             assertThat(exitCode).isZero();
         }

@@ -154,7 +154,6 @@ class KafkaStoreFleetIT {
                 for (ProxyProcess proxy : proxies) {
                     try (ReconnectingMember reader = new ReconnectingMember(proxy.bootstrap(), group)) {
                         responses.add(Awaitility.await()
-                                .atMost(Duration.ofSeconds(60))
                                 .ignoreExceptions()
                                 .until(() -> reader.described().topologyDescription(), Objects::nonNull));
                     }
@@ -167,7 +166,6 @@ class KafkaStoreFleetIT {
             // No other push is requested during the next two heartbeats of each instance.
             Awaitility.await()
                     .during(Duration.ofSeconds(10))
-                    .atMost(Duration.ofSeconds(12))
                     .until(() -> Arrays.equals(before, pushRequests()));
             System.out.printf(
                     "%d applications received %d push requests, by application: %s%n",

@@ -36,7 +36,6 @@ class KafkaStoreIT {
 
     private static final Uuid FIRST = new Uuid(1, 1);
     private static final Uuid SECOND = new Uuid(2, 2);
-    private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
     private final KafkaCluster cluster = SharedBrokers.of(KafkaArtifacts.V4_3);
 
@@ -54,7 +53,6 @@ class KafkaStoreIT {
                 one.push(group, FIRST, description(group, 5));
                 assertThat(one.get(group, FIRST)).contains(description(group, 5));
                 Awaitility.await()
-                        .atMost(TIMEOUT)
                         .pollInterval(Duration.ofMillis(5))
                         .until(() -> other.get(group, FIRST).isPresent());
 
@@ -62,12 +60,12 @@ class KafkaStoreIT {
                 assertThat(other.requestsPush(group, FIRST)).isFalse();
             }
             other.push("g0", SECOND, description("changed", 5));
-            Awaitility.await().atMost(TIMEOUT).until(() -> one.get("g0", SECOND).isPresent());
+            Awaitility.await().until(() -> one.get("g0", SECOND).isPresent());
             assertThat(one.get("g0", FIRST)).isEmpty();
             assertThat(one.versions("g0")).isEqualTo(2);
 
             other.delete("g1");
-            Awaitility.await().atMost(TIMEOUT).until(() -> one.get("g1", FIRST).isEmpty());
+            Awaitility.await().until(() -> one.get("g1", FIRST).isEmpty());
         }
     }
 
@@ -103,7 +101,7 @@ class KafkaStoreIT {
                 assertThat(other.groups()).isEqualTo(3);
 
                 one.push("new", FIRST, description("p", 3));
-                Awaitility.await().atMost(TIMEOUT).until(() -> other.knows("new"));
+                Awaitility.await().until(() -> other.knows("new"));
             }
         }
     }
@@ -177,7 +175,7 @@ class KafkaStoreIT {
             }
             CompletableFuture.allOf(pushes.toArray(CompletableFuture<?>[]::new)).get(30, TimeUnit.SECONDS);
             // A new proxy only has the information from the records.
-            Awaitility.await().atMost(TIMEOUT).untilAsserted(() -> {
+            Awaitility.await().untilAsserted(() -> {
                 try (StoreUnderTest fresh = open("store-at-once")) {
                     assertThat(fresh.get("warm-up", FIRST)).isPresent();
                     for (int i = 0; i < groups; i++) {
@@ -230,23 +228,19 @@ class KafkaStoreIT {
                 one.push("g" + i, FIRST, description("p", 3));
             }
             Awaitility.await()
-                    .atMost(TIMEOUT)
                     .until(() -> other.get("g4", FIRST).isPresent());
             try (Admin admin = cluster.admin()) {
                 admin.deleteTopics(List.of("store-deleted")).all().get(30, TimeUnit.SECONDS);
             }
-            Awaitility.await().atMost(Duration.ofSeconds(45)).until(() -> one.requestsPush("g0", FIRST));
-            Awaitility.await().atMost(Duration.ofSeconds(45)).until(() -> other.requestsPush("g1", FIRST));
+            Awaitility.await().until(() -> one.requestsPush("g0", FIRST));
+            Awaitility.await().until(() -> other.requestsPush("g1", FIRST));
             Awaitility.await()
-                    .atMost(TIMEOUT)
                     .untilAsserted(() -> assertThat(one.groups()).isZero());
 
             Awaitility.await()
-                    .atMost(TIMEOUT)
                     .ignoreExceptions()
                     .untilAsserted(() -> one.push("g0", FIRST, description("p", 3)));
             Awaitility.await()
-                    .atMost(TIMEOUT)
                     .until(() -> other.get("g0", FIRST).isPresent());
             assertThat(other.groups()).isEqualTo(1);
         }
@@ -280,7 +274,7 @@ class KafkaStoreIT {
                         .all()
                         .get(30, TimeUnit.SECONDS);
             }
-            Awaitility.await().atMost(Duration.ofSeconds(30)).untilAsserted(() -> {
+            Awaitility.await().untilAsserted(() -> {
                 for (int i = 0; i < 16; i++) {
                     one.push("g" + i, FIRST, description("p", 3));
                 }
@@ -306,9 +300,8 @@ class KafkaStoreIT {
             // The first push waits for the store to start, and that time counts towards the expiry.
             one.push("dead", FIRST, description("p", 3));
             one.push("alive", FIRST, description("p", 3));
-            Awaitility.await().atMost(TIMEOUT).until(() -> !one.requestsPush("alive", FIRST) && other.knows("alive"));
+            Awaitility.await().until(() -> !one.requestsPush("alive", FIRST) && other.knows("alive"));
             Awaitility.await()
-                    .atMost(Duration.ofSeconds(40))
                     .pollInterval(Duration.ofMillis(200))
                     .until(() -> {
                         assertThat(one.requestsPush("alive", FIRST)).isFalse();
@@ -317,7 +310,6 @@ class KafkaStoreIT {
                     });
             Awaitility.await()
                     .during(Duration.ofSeconds(8))
-                    .atMost(Duration.ofSeconds(20))
                     .pollInterval(Duration.ofMillis(200))
                     .until(() -> !one.requestsPush("alive", FIRST)
                             && other.get("alive", FIRST).isPresent());

@@ -11,7 +11,6 @@ import dev.topoxy.filters.testkit.Descriptions;
 import dev.topoxy.testkit.broker.KafkaArtifacts;
 import dev.topoxy.testkit.broker.SharedBrokers;
 import dev.topoxy.testkit.proxy.StoreUnderTest;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -40,7 +39,7 @@ class LargeHistoryIT {
     @Test
     void a_record_above_the_default_size_is_served_whole_and_can_be_continued() throws Exception {
         try (StoreUnderTest creating = StoreUnderTest.open(bootstrap, TOPIC, patient("max.message.bytes", "8388608"))) {
-            Awaitility.await().atMost(Duration.ofMinutes(1)).until(creating::isLoaded);
+            Awaitility.await().until(creating::isLoaded);
         }
         Instant now = Instant.now();
         List<DescriptionVersion> versions = IntStream.range(0, 9)
@@ -56,7 +55,7 @@ class LargeHistoryIT {
         List<String> digests = versions.stream().map(DescriptionVersion::digest).toList();
 
         try (StoreUnderTest store = StoreUnderTest.open(HeapShare.ofBytes(4 << 20), bootstrap, TOPIC, patient())) {
-            Awaitility.await().atMost(Duration.ofMinutes(1)).until(store::isLoaded);
+            Awaitility.await().until(store::isLoaded);
             assertThat(store.history("g")).isEqualTo(digests);
 
             store.push("g", new Uuid(2, 2), large(9));

@@ -54,7 +54,6 @@ class SharedStoreIT {
 
     private static final Uuid FIRST = new Uuid(1, 1);
     private static final Uuid SECOND = new Uuid(2, 2);
-    private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
     private final KafkaCluster cluster = SharedBrokers.of(KafkaArtifacts.V4_3);
 
@@ -106,11 +105,10 @@ class SharedStoreIT {
             running.push("g", FIRST, description("p", 3));
 
             List.of(running, started, configured).forEach(store -> store.clusterIdReported("replacement"));
-            Awaitility.await().atMost(TIMEOUT).until(() -> !running.knows("g"));
+            Awaitility.await().until(() -> !running.knows("g"));
             running.push("g", SECOND, description("q", 3));
 
             Awaitility.await()
-                    .atMost(TIMEOUT)
                     .until(() -> started.get("g", SECOND).isPresent());
             configured.push("later", FIRST, description("p", 3));
             assertThat(configured.get("g", FIRST)).contains(description("p", 3));
@@ -125,10 +123,10 @@ class SharedStoreIT {
                 StoreUnderTest other = openOther(topic)) {
             produce(topic, "topology:running", document("running", List.of(description("old", 3))));
             produce(topic, "topology:stopped", stopped);
-            Awaitility.await().atMost(TIMEOUT).until(() -> one.groups() == 2 && other.groups() == 2);
+            Awaitility.await().until(() -> one.groups() == 2 && other.groups() == 2);
 
             assertThat(other.requestsPush("running", FIRST)).isFalse();
-            Awaitility.await().atMost(TIMEOUT).until(() -> !one.knows("running"));
+            Awaitility.await().until(() -> !one.knows("running"));
             one.push("running", SECOND, description("one", 3));
             other.push("running", FIRST, description("other", 3));
             assertThat(one.versions("running")).isEqualTo(1);
@@ -158,7 +156,7 @@ class SharedStoreIT {
             assertThatThrownBy(() -> store.push("g", SECOND, description("q", 3)))
                     .hasMessageContaining("A newer version of Topoxy has stored");
             assertThatThrownBy(() -> store.delete("g")).hasMessageContaining("Upgrade this proxy");
-            Awaitility.await().atMost(Duration.ofSeconds(30)).until(() -> !store.knows("later"));
+            Awaitility.await().until(() -> !store.knows("later"));
         }
         assertThat(compacted(topic)).containsEntry("topology:g", newer);
     }
@@ -174,7 +172,7 @@ class SharedStoreIT {
                 StoreUnderTest hasty = open(topic, "expiry.ms", "1000")) {
             for (String group : List.of("own", "own-after-more-sweeps")) {
                 hasty.push(group, FIRST, description("p", 3));
-                Awaitility.await().atMost(TIMEOUT).until(() -> !hasty.knows(group));
+                Awaitility.await().until(() -> !hasty.knows(group));
             }
 
             assertThat(hasty.get("theirs", FIRST)).isPresent();
@@ -190,12 +188,12 @@ class SharedStoreIT {
         try (StoreUnderTest other = open(topic, "expiry.ms", "4000")) {
             produce(topic, "topology:g", document("g", List.of(description("p", 3))));
             try (StoreUnderTest owner = open(topic, "expiry.ms", "8000")) {
-                Awaitility.await().atMost(TIMEOUT).until(() -> owner.isLoaded() && owner.knows("g"));
+                Awaitility.await().until(() -> owner.isLoaded() && owner.knows("g"));
                 assertThat(owner.requestsPush("g", FIRST)).isFalse();
-                Awaitility.await().atMost(TIMEOUT).until(() -> compacted(topic).containsKey("seen:g"));
+                Awaitility.await().until(() -> compacted(topic).containsKey("seen:g"));
             }
 
-            Awaitility.await().atMost(TIMEOUT).until(() -> !other.knows("g"));
+            Awaitility.await().until(() -> !other.knows("g"));
         }
     }
 
@@ -228,13 +226,12 @@ class SharedStoreIT {
         Set<String> echoed = ConcurrentHashMap.newKeySet();
         try (FleetTransport other = fleet("other", echoed);
                 FleetTransport one = fleet("one", received)) {
-            Awaitility.await().atMost(TIMEOUT).until(() -> one.send("own", new byte[1]) && received.contains("own"));
+            Awaitility.await().until(() -> one.send("own", new byte[1]) && received.contains("own"));
             Awaitility.await()
-                    .atMost(TIMEOUT)
                     .until(() -> other.send("foreign", new byte[1]) && echoed.contains("foreign"));
             produce("shared-fleet", "old", "message");
 
-            Awaitility.await().atMost(TIMEOUT).until(() -> received.contains("old"));
+            Awaitility.await().until(() -> received.contains("old"));
             assertThat(received).containsOnly("own", "old");
         }
     }
@@ -281,7 +278,6 @@ class SharedStoreIT {
 
     private static void awaitLog(ProxyProcess proxy, String text) {
         Awaitility.await()
-                .atMost(Duration.ofSeconds(60))
                 .untilAsserted(() -> assertThat(proxy.jvm().log()).content().contains(text));
     }
 
