@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.topoxy.app.cli.Command;
-import dev.topoxy.app.testkit.FreePorts;
 import dev.topoxy.filters.support.HumanReadable;
 import dev.topoxy.monitor.model.application.Application;
 import dev.topoxy.testkit.broker.ClusterSpec;
@@ -19,12 +18,12 @@ import dev.topoxy.testkit.incident.Instance;
 import dev.topoxy.testkit.incident.Scene;
 import dev.topoxy.testkit.incident.Setup;
 import dev.topoxy.testkit.process.Workspace;
+import dev.topoxy.testkit.proxy.ProxyConfigFile;
 import dev.topoxy.testkit.proxy.ProxyProcess;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -291,24 +290,9 @@ class SilentLossIT {
     }
 
     private Proxy withFileStore() throws IOException {
-        String listen = "127.0.0.1:" + FreePorts.consecutive(ProxyProcess.PORTS);
-        String admin = "127.0.0.1:" + FreePorts.one();
-        Path config = Files.writeString(stage.directory.resolve("file.yaml"), """
-            clusters:
-              - name: main
-                bootstrap.servers: %s
-                listen: %s
-                topology.description:
-                  group.streams.topology.description.class: file
-                  plugin.config: {directory: %s}
-            admin: {listen: %s}
-            """.formatted(
-                        stage.cluster.bootstrap(KafkaBroker.INTERNAL),
-                        listen,
-                        Files.createTempDirectory(stage.directory, "store-"),
-                        admin));
-        return new Proxy(
-                ProxyProcess.withConfig(config, listen, stage.directory.resolve("file.log")), new ProxyApi(admin));
+        return stage.newProxy(KafkaBroker.INTERNAL)
+                .clusterSettings(ProxyConfigFile.fileStore(Files.createTempDirectory(stage.directory, "store-")))
+                .start(stage.directory.resolve("file.yaml"), stage.directory.resolve("file.log"));
     }
 
     private static ConditionFactory await() {

@@ -7,9 +7,13 @@ import dev.topoxy.testkit.broker.ClusterSpec;
 import dev.topoxy.testkit.broker.Coordinators;
 import dev.topoxy.testkit.broker.KafkaBroker;
 import dev.topoxy.testkit.broker.KafkaCluster;
+import dev.topoxy.testkit.harness.KafkaClients;
 import dev.topoxy.testkit.harness.Proxy;
+import dev.topoxy.testkit.harness.ProxyBuilder;
+import dev.topoxy.testkit.harness.TestEnvironment;
 import dev.topoxy.testkit.incident.Setup.Route;
 import dev.topoxy.testkit.link.FaultyLink;
+import dev.topoxy.testkit.proxy.ProxyConfigFile;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -21,32 +25,18 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.CopyOnWriteArrayList;
-import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.producer.KafkaProducer;
-import org.apache.kafka.common.serialization.StringSerializer;
 import org.apache.kafka.common.utils.Utils;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
 /** The cluster and the proxies that all scenes of a run share. Thread-safe. */
-final class IncidentStage implements AutoCloseable {
+final class IncidentStage extends TestEnvironment {
 
     /** Static, because SLF4J returns a substitute to a second stage while the first one is initializing it. */
     private static final Logger CLIENT_LOG = (Logger) LoggerFactory.getLogger("org.apache.kafka");
 
     private static final @Nullable Level CLIENT_LOG_LEVEL = CLIENT_LOG.getLevel();
-
-    /** The name of the proxy of {@link Route#MEASURED}. */
-    private static final String MEASURED = "measured";
-
-    private static final String STORE_CLASS = "group.streams.topology.description.class";
-    private static final Optional<String> SHARED_STORE = Optional.of("{" + STORE_CLASS + ": kafka}");
-
-    final KafkaCluster cluster;
-
-    /** Connects directly, with all rights. */
-    final Admin admin;
 
     /** Writes the input of all applications, directly. */
     final KafkaProducer<String, String> producer;
@@ -66,7 +56,6 @@ final class IncidentStage implements AutoCloseable {
     private final Map<Integer, FaultyLink> links = new HashMap<>();
 
     private final Map<Route, List<Proxy>> routes = new EnumMap<>(Route.class);
-    private final List<Proxy> started = new CopyOnWriteArrayList<>();
 
     /**
      * Starts the cluster. Proxies start when they are needed.
@@ -74,14 +63,13 @@ final class IncidentStage implements AutoCloseable {
      * @param proxyEnvironment variables for the proxy of {@link Route#PROXY}
      */
     IncidentStage(ClusterSpec spec, Map<String, String> proxyEnvironment, Path directory) {
+        super(KafkaCluster.start(spec.withProperty("auto.create.topics.enable", "false")));
         this.directory = directory;
         this.proxyEnvironment = proxyEnvironment;
-        cluster = KafkaCluster.start(spec.withProperty("auto.create.topics.enable", "false"));
         Coordinators.awaitReady(cluster);
         if (spec.linked()) {
             cluster.brokers().forEach(broker -> links.put(broker.nodeId(), linkTo(broker)));
         }
-        admin = cluster.admin();
         // The input must outlast an outage of the brokers.
         producer = producer(Map.of("delivery.timeout.ms", Integer.MAX_VALUE));
         // The applications fail on purpose. Each scene reports their exceptions.
@@ -118,84 +106,74 @@ final class IncidentStage implements AutoCloseable {
 
     /** Returns a new producer that connects directly. */
     KafkaProducer<String, String> producer(Map<String, Object> settings) {
-        Map<String, Object> all = new HashMap<>(settings);
-        all.put("bootstrap.servers", cluster.bootstrap(KafkaBroker.INTERNAL));
-        return new KafkaProducer<>(all, new StringSerializer(), new StringSerializer());
+        return KafkaClients.producer(cluster.bootstrap(KafkaBroker.INTERNAL), settings);
     }
 
     synchronized List<Proxy> proxies(Route route) {
         return routes.computeIfAbsent(route, first -> switch (route) {
-            case PROXY ->
-                List.of(start(
-                        "proxy",
-                        links.isEmpty() ? KafkaBroker.INTERNAL : KafkaBroker.LINKED,
-                        Mode.GATEWAY,
-                        proxyEnvironment));
-            case MEASURED -> List.of(start(MEASURED, KafkaBroker.INTERNAL, Mode.GATEWAY, Map.of()));
-            case SECURED -> List.of(start("secured", KafkaBroker.CLIENT, Mode.GATEWAY, Map.of()));
-            case SIDECARS ->
-                List.of(
+            case PROXY -> {
+                String listener = links.isEmpty() ? KafkaBroker.INTERNAL : KafkaBroker.LINKED;
+                yield List.of(start("proxy", newGateway(listener).environmentVariables(proxyEnvironment)));
+            }
+            case MEASURED -> List.of(start("measured", newGateway(KafkaBroker.INTERNAL), true));
+            case SECURED -> List.of(start("secured", newGateway(KafkaBroker.CLIENT)));
+            case SIDECARS -> {
+                ProxyBuilder second = newFleetMember(Mode.SIDECAR);
+                yield List.of(
                         sidecar("sidecar-0"),
-                        start(otherRelease, "sidecar-1", KafkaBroker.INTERNAL, Mode.SIDECAR, SHARED_STORE, Map.of()));
+                        start("sidecar-1", otherRelease.map(second::release).orElse(second)));
+            }
         });
     }
 
     /** Starts another gateway, with a {@code file} store. */
     Proxy gateway(String name) throws IOException {
         Path data = Files.createTempDirectory(directory, "data-");
-        String store = "{%s: file, plugin.config: {directory: '%s'}}".formatted(STORE_CLASS, data);
-        return start(Optional.empty(), name, KafkaBroker.INTERNAL, Mode.GATEWAY, Optional.of(store), Map.of());
+        return start(name, newGateway(KafkaBroker.INTERNAL).clusterSettings(ProxyConfigFile.fileStore(data)));
     }
 
     /** Starts another sidecar. */
     Proxy sidecar(String name) {
-        return start(name, KafkaBroker.INTERNAL, Mode.SIDECAR, Map.of());
+        return start(name, newFleetMember(Mode.SIDECAR));
     }
 
     /** Starts a proxy that shows what the sidecars share. */
     Proxy viewer() {
-        return start("viewer", KafkaBroker.INTERNAL, Mode.VIEWER, Map.of());
+        return start("viewer", newFleetMember(Mode.VIEWER));
     }
 
-    private Proxy start(String name, String listener, Mode mode, Map<String, String> environment) {
-        return start(
-                Optional.empty(),
-                name,
-                listener,
-                mode,
-                mode == Mode.GATEWAY ? Optional.empty() : SHARED_STORE,
-                environment);
+    private ProxyBuilder newGateway(String listener) {
+        return newProxy(listener).mode(Mode.GATEWAY);
     }
 
-    private Proxy start(
-            Optional<Path> release,
-            String name,
-            String listener,
-            Mode mode,
-            Optional<String> store,
-            Map<String, String> environment) {
+    private ProxyBuilder newFleetMember(Mode mode) {
+        return newProxy(KafkaBroker.INTERNAL).mode(mode).store("kafka");
+    }
+
+    private Proxy start(String name, ProxyBuilder builder) {
         // A recording has all metrics, so that it can be replayed with and without them.
-        boolean measuresThreads = name.equals(MEASURED) || poller().isPresent();
-        Proxy proxy = Proxy.start(
-                release,
-                cluster.bootstrap(listener),
-                mode,
-                store,
-                measuresThreads,
-                environment,
-                directory.resolve(name + ".log"));
-        started.add(proxy);
-        return proxy;
+        return start(name, builder, poller().isPresent());
+    }
+
+    private Proxy start(String name, ProxyBuilder builder, boolean measuresThreads) {
+        Path log = directory.resolve(name + ".log");
+        try {
+            Files.deleteIfExists(log);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        return (measuresThreads ? builder.threadMetrics() : builder)
+                .section(DeclaredJobs.yaml())
+                .adminSetting("applications: all")
+                .start(directory.resolve(name + ".log.yaml"), log);
     }
 
     @Override
     public void close() {
         poller().ifPresent(TruthPoller::close);
         producer.close(Duration.ZERO);
-        admin.close(Duration.ZERO);
-        started.forEach(proxy -> proxy.process().kill9());
+        super.close();
         links.values().forEach(link -> Utils.closeQuietly(link, "link"));
-        cluster.close();
         CLIENT_LOG.setLevel(CLIENT_LOG_LEVEL);
     }
 }

@@ -3,6 +3,7 @@ package dev.topoxy.testkit.incident;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.topoxy.testkit.harness.StreamsInstance;
 import java.time.Duration;
 import java.util.Properties;
 import java.util.function.Consumer;
@@ -15,7 +16,6 @@ import org.jspecify.annotations.Nullable;
 /** One instance of a Streams application, with what its platform does after a failure. Thread-safe. */
 final class Instance {
 
-    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(30);
     private static final Duration FIRST_BACKOFF = Duration.ofSeconds(2);
     private static final int MAX_BACKOFF_STEPS = 5;
 
@@ -31,7 +31,7 @@ final class Instance {
     private final OnFailure onFailure;
     private final Watch watch;
     private final ClientTap tap;
-    private volatile @Nullable KafkaStreams running;
+    private volatile @Nullable StreamsInstance running;
     private Consumer<KafkaStreams> listeners = streams -> {};
     private int restarts;
 
@@ -52,29 +52,28 @@ final class Instance {
     synchronized void start() {
         stop();
         tap.mend();
-        KafkaStreams streams = new KafkaStreams(topology.get(), settings);
-        streams.setUncaughtExceptionHandler(failure -> {
-            watch.failed(failure);
-            // The thread throws the exception again, which Awaitility would pass to whichever scene is waiting.
-            Thread.currentThread().setUncaughtExceptionHandler((thread, again) -> {});
-            if (onFailure != OnFailure.REPLACE_THREAD) {
-                return StreamThreadExceptionResponse.SHUTDOWN_CLIENT;
-            }
-            Scene.take(FIRST_BACKOFF);
-            watch.repetition(this);
-            return StreamThreadExceptionResponse.REPLACE_THREAD;
-        });
-        streams.setStateListener((state, before) -> {
-            if (state == KafkaStreams.State.ERROR && onFailure == OnFailure.RESTART) {
-                new Thread(() -> restart(streams), "restart").start();
-            }
-        });
-        listeners.accept(streams);
-        running = streams;
-        streams.start();
+        StreamsInstance next = new StreamsInstance(topology.get(), settings, this::handle);
+        if (onFailure == OnFailure.RESTART) {
+            next.onError(() -> new Thread(() -> restart(next), "restart").start());
+        }
+        listeners.accept(next.streams());
+        running = next;
+        next.streams().start();
     }
 
-    private void restart(KafkaStreams failed) {
+    private StreamThreadExceptionResponse handle(Throwable failure) {
+        watch.failed(failure);
+        // The thread throws the exception again, which Awaitility would pass to whichever scene is waiting.
+        Thread.currentThread().setUncaughtExceptionHandler((thread, again) -> {});
+        if (onFailure != OnFailure.REPLACE_THREAD) {
+            return StreamThreadExceptionResponse.SHUTDOWN_CLIENT;
+        }
+        Scene.take(FIRST_BACKOFF);
+        watch.repetition(this);
+        return StreamThreadExceptionResponse.REPLACE_THREAD;
+    }
+
+    private void restart(StreamsInstance failed) {
         Scene.take(nextBackoff());
         synchronized (this) {
             if (failed.equals(running)) {
@@ -89,16 +88,16 @@ final class Instance {
     }
 
     void pause() {
-        requireNonNull(running).pause();
+        requireNonNull(running).streams().pause();
     }
 
     void addThread() {
-        assertThat(requireNonNull(running).addStreamThread()).isPresent();
+        assertThat(requireNonNull(running).streams().addStreamThread()).isPresent();
     }
 
     KafkaStreams.State state() {
-        KafkaStreams streams = running;
-        return streams == null ? KafkaStreams.State.NOT_RUNNING : streams.state();
+        StreamsInstance current = running;
+        return current == null ? KafkaStreams.State.NOT_RUNNING : current.streams().state();
     }
 
     /** Ends the instance like {@code kill -9}: its connections close, and it sends nothing more. */
@@ -108,10 +107,10 @@ final class Instance {
     }
 
     synchronized void stop() {
-        KafkaStreams streams = running;
+        StreamsInstance current = running;
         running = null;
-        if (streams != null) {
-            streams.close(CLOSE_TIMEOUT);
+        if (current != null) {
+            current.close();
         }
     }
 }

@@ -2,7 +2,9 @@ package dev.topoxy.testkit.incident;
 
 import dev.topoxy.testkit.broker.BrokerSasl;
 import dev.topoxy.testkit.broker.NewTopics;
+import dev.topoxy.testkit.harness.KafkaClients;
 import dev.topoxy.testkit.harness.Proxy;
+import dev.topoxy.testkit.harness.StreamsInstance;
 import dev.topoxy.testkit.incident.Instance.OnFailure;
 import dev.topoxy.testkit.incident.Setup.Route;
 import dev.topoxy.testkit.process.Cleanup;
@@ -37,7 +39,6 @@ import org.apache.kafka.common.acl.AclPermissionType;
 import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
-import org.apache.kafka.common.serialization.Serdes;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.streams.KafkaStreams;
 import org.apache.kafka.streams.StreamsBuilder;
@@ -198,12 +199,7 @@ final class Scene implements AutoCloseable {
 
     /** Returns the committed offset in partition 0 of the input, or -1. */
     long committed() throws InterruptedException, ExecutionException {
-        var offset = stage.admin
-                .listConsumerGroupOffsets(name)
-                .partitionsToOffsetAndMetadata()
-                .get()
-                .get(new TopicPartition(input, 0));
-        return offset == null ? -1 : offset.offset();
+        return KafkaClients.committedOffsets(stage.admin, name).getOrDefault(new TopicPartition(input, 0), -1L);
     }
 
     /** Waits until the application has committed a record that is written now. */
@@ -284,8 +280,7 @@ final class Scene implements AutoCloseable {
         all.put(
                 "state.dir",
                 stateDirectory.resolve("instance-" + instances.size()).toString());
-        all.put("default.key.serde", Serdes.StringSerde.class);
-        all.put("default.value.serde", Serdes.StringSerde.class);
+        all.putAll(StreamsInstance.STRING_SERDES);
         all.put("statestore.cache.max.bytes", 0);
         all.put("commit.interval.ms", 2_000);
         // Dozens of idle applications share one machine.
