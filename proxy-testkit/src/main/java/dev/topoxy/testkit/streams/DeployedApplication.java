@@ -2,13 +2,14 @@ package dev.topoxy.testkit.streams;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.topoxy.app.testkit.FreePorts;
 import dev.topoxy.filters.testkit.Topologies;
 import dev.topoxy.testkit.broker.ClusterSpec;
 import dev.topoxy.testkit.broker.KafkaArtifacts;
 import dev.topoxy.testkit.broker.KafkaCluster;
 import dev.topoxy.testkit.broker.SharedBrokers;
 import dev.topoxy.testkit.client.NativeTopology;
+import dev.topoxy.testkit.harness.KafkaClients;
+import dev.topoxy.testkit.harness.ProxyBuilder;
 import dev.topoxy.testkit.process.Workspace;
 import dev.topoxy.testkit.proxy.ProxyConfigFile;
 import dev.topoxy.testkit.proxy.ProxyProcess;
@@ -20,7 +21,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
-import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
@@ -28,7 +28,6 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
-import org.apache.kafka.common.serialization.StringSerializer;
 import org.apache.kafka.streams.Topology;
 import org.awaitility.Awaitility;
 
@@ -103,17 +102,11 @@ record DeployedApplication(KafkaCluster cluster, StreamsApp.Setup setup) {
         return startProxy(cluster.bootstrap(), setup.applicationId(), config, settings);
     }
 
-    private static ProxyProcess startProxy(String brokers, String name, Path config, String... settings)
-            throws IOException {
-        String listen = "127.0.0.1:" + FreePorts.consecutive(ProxyProcess.PORTS);
-        String all = String.join(", ", settings);
-        if (!all.contains("topology.description:")) {
-            all += ", " + ProxyConfigFile.fileStore(Path.of(config + ".store"));
-        }
-        Files.writeString(
-                config, "clusters: [{bootstrap.servers: '%s', listen: '%s', %s}]\n".formatted(brokers, listen, all));
-        Path log = Workspace.target("logs").resolve("deployment-" + name + ".log");
-        return ProxyProcess.withConfig(config, listen, log);
+    private static ProxyProcess startProxy(String brokers, String name, Path config, String... settings) {
+        ProxyBuilder builder = ProxyBuilder.inFrontOf(brokers).clusterSettings(settings);
+        boolean hasStore = String.join(", ", settings).contains("topology.description:");
+        return (hasStore ? builder : builder.clusterSettings(ProxyConfigFile.fileStore(Path.of(config + ".store"))))
+                .startWithoutAdmin(config, Workspace.target("logs").resolve("deployment-" + name + ".log"));
     }
 
     /** Gives this group another session timeout than the broker's. */
@@ -130,14 +123,7 @@ record DeployedApplication(KafkaCluster cluster, StreamsApp.Setup setup) {
     /** Returns the committed offsets. */
     Map<TopicPartition, Long> offsets() throws Exception {
         try (Admin admin = cluster.admin()) {
-            return admin
-                    .listConsumerGroupOffsets(setup.applicationId())
-                    .partitionsToOffsetAndMetadata()
-                    .get(60, TimeUnit.SECONDS)
-                    .entrySet()
-                    .stream()
-                    .collect(Collectors.toMap(
-                            Map.Entry::getKey, each -> each.getValue().offset()));
+            return KafkaClients.committedOffsets(admin, setup.applicationId());
         }
     }
 
@@ -147,8 +133,7 @@ record DeployedApplication(KafkaCluster cluster, StreamsApp.Setup setup) {
     }
 
     void produce(TopicPartition to) throws Exception {
-        try (KafkaProducer<String, String> producer = new KafkaProducer<>(
-                Map.of("bootstrap.servers", cluster.bootstrap()), new StringSerializer(), new StringSerializer())) {
+        try (KafkaProducer<String, String> producer = KafkaClients.producer(cluster.bootstrap(), Map.of())) {
             producer.send(new ProducerRecord<>(to.topic(), to.partition(), "customer-" + to.partition(), "product"))
                     .get(60, TimeUnit.SECONDS);
         }
@@ -203,9 +188,7 @@ record DeployedApplication(KafkaCluster cluster, StreamsApp.Setup setup) {
     }
 
     static long tasks(StreamsApp instance) {
-        return instance.streams().metadataForLocalThreads().stream()
-                .mapToLong(thread -> thread.activeTasks().size())
-                .sum();
+        return instance.activeTasks().count();
     }
 
     static void awaitTasks(StreamsApp instance) {

@@ -1,43 +1,33 @@
 package dev.topoxy.testkit.streams;
 
 import dev.topoxy.filters.testkit.Topologies;
-import dev.topoxy.testkit.process.Cleanup;
-import java.nio.file.Path;
-import java.time.Duration;
+import dev.topoxy.testkit.harness.KafkaClients;
+import dev.topoxy.testkit.harness.StreamsInstance;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.Properties;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
-import org.apache.kafka.common.serialization.StringSerializer;
-import org.apache.kafka.streams.KafkaStreams;
 import org.apache.kafka.streams.StreamsConfig;
 import org.apache.kafka.streams.Topology;
 import org.apache.kafka.streams.errors.StreamsUncaughtExceptionHandler.StreamThreadExceptionResponse;
 import org.apache.kafka.streams.processor.StateRestoreListener;
-import org.jspecify.annotations.Nullable;
 
 /** A running Kafka Streams application that is a member of a streams group. It uses the client version of this JVM. */
-public final class StreamsApp implements AutoCloseable {
+public final class StreamsApp extends StreamsInstance {
 
     /**
      * A setting with a regular expression. A stream thread is replaced if the cause of its failure matches. Any other
      * failure stops the application.
      */
     public static final String REPLACE_THREAD_AFTER = "test.replace.thread.after";
-
-    private static final Duration RUNNING_TIMEOUT = Duration.ofSeconds(60);
 
     /**
      * Setup of an application. Each {@code with} method returns a changed copy.
@@ -84,48 +74,28 @@ public final class StreamsApp implements AutoCloseable {
     }
 
     private final Setup setup;
-    private final Optional<Path> ownDirectory;
-    private final KafkaStreams streams;
-    private final CountDownLatch running = new CountDownLatch(1);
-    private final CountDownLatch ended = new CountDownLatch(1);
-    private final AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
-    private volatile boolean reportedRunning;
 
     private StreamsApp(Setup setup) {
+        super(setup.topology().apply(setup.topics()), allSettings(setup), failure -> responseTo(failure, setup));
         this.setup = setup;
-        this.ownDirectory = setup.settings().containsKey(StreamsConfig.STATE_DIR_CONFIG)
-                ? Optional.empty()
-                : Optional.of(Cleanup.temporaryDirectory("topoxy-streams-"));
-        this.streams = new KafkaStreams(setup.topology().apply(setup.topics()), properties(setup, ownDirectory));
-        streams.setStateListener((now, before) -> {
-            if (now == KafkaStreams.State.RUNNING) {
-                reportedRunning = true;
-                running.countDown();
-            } else if (now == KafkaStreams.State.ERROR || now == KafkaStreams.State.NOT_RUNNING) {
-                ended.countDown();
-            }
-        });
-        streams.setUncaughtExceptionHandler(e -> {
-            String survivable = setup.settings().get(REPLACE_THREAD_AFTER);
-            if (survivable != null && String.valueOf(e.getCause()).matches(survivable)) {
-                return StreamThreadExceptionResponse.REPLACE_THREAD;
-            }
-            failure.compareAndSet(null, e);
-            running.countDown();
-            return StreamThreadExceptionResponse.SHUTDOWN_CLIENT;
-        });
     }
 
-    private static Properties properties(Setup setup, Optional<Path> ownDirectory) {
-        Properties properties = new Properties();
-        properties.put(StreamsConfig.BOOTSTRAP_SERVERS_CONFIG, setup.bootstrap());
-        properties.put(StreamsConfig.APPLICATION_ID_CONFIG, setup.applicationId());
-        properties.put(StreamsConfig.GROUP_PROTOCOL_CONFIG, "streams");
-        ownDirectory.ifPresent(path -> properties.put(StreamsConfig.STATE_DIR_CONFIG, path.toString()));
-        properties.put(StreamsConfig.COMMIT_INTERVAL_MS_CONFIG, "200");
-        properties.put("consumer.auto.offset.reset", "earliest");
-        properties.putAll(setup.settings());
-        return properties;
+    private static Map<String, String> allSettings(Setup setup) {
+        Map<String, String> all = new LinkedHashMap<>();
+        all.put(StreamsConfig.BOOTSTRAP_SERVERS_CONFIG, setup.bootstrap());
+        all.put(StreamsConfig.APPLICATION_ID_CONFIG, setup.applicationId());
+        all.put(StreamsConfig.GROUP_PROTOCOL_CONFIG, "streams");
+        all.put(StreamsConfig.COMMIT_INTERVAL_MS_CONFIG, "200");
+        all.put("consumer.auto.offset.reset", "earliest");
+        all.putAll(setup.settings());
+        return all;
+    }
+
+    private static StreamThreadExceptionResponse responseTo(Throwable failure, Setup setup) {
+        String survivable = setup.settings().get(REPLACE_THREAD_AFTER);
+        return survivable != null && String.valueOf(failure.getCause()).matches(survivable)
+                ? StreamThreadExceptionResponse.REPLACE_THREAD
+                : StreamThreadExceptionResponse.SHUTDOWN_CLIENT;
     }
 
     /** Starts the application and waits until it is running. Its topics must exist. */
@@ -143,43 +113,16 @@ public final class StreamsApp implements AutoCloseable {
     /** Starts the application and returns at once. */
     public static StreamsApp startWithoutWaiting(Setup setup) {
         StreamsApp app = new StreamsApp(setup);
-        app.streams.start();
+        app.streams().start();
         return app;
     }
 
     /** Starts the application and returns at once. The listener can delay the restoration of its state. */
     public static StreamsApp startRestoring(Setup setup, StateRestoreListener listener) {
         StreamsApp app = new StreamsApp(setup);
-        app.streams.setGlobalStateRestoreListener(listener);
-        app.streams.start();
+        app.streams().setGlobalStateRestoreListener(listener);
+        app.streams().start();
         return app;
-    }
-
-    /** Waits for the state RUNNING. Throws the cause if the application has failed. */
-    public void awaitRunning() {
-        try {
-            boolean reached = running.await(RUNNING_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
-            Throwable cause = failure.get();
-            if (cause != null) {
-                throw new IllegalStateException(setup.applicationId() + " failed: " + cause, cause);
-            }
-            if (!reached) {
-                throw new IllegalStateException(setup.applicationId() + " is " + streams.state() + " after "
-                        + RUNNING_TIMEOUT.toSeconds() + " s");
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new IllegalStateException("interrupted while waiting for " + setup.applicationId(), e);
-        }
-    }
-
-    /** Waits until the application ends because of a failure. */
-    void awaitEnd() {
-        try {
-            ended.await();
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
     }
 
     /** Produces orders for ten products through the bootstrap address of the application. */
@@ -190,10 +133,8 @@ public final class StreamsApp implements AutoCloseable {
     /** Produces orders to the input topic of an application and waits until all are acknowledged. */
     public static void produce(Setup setup, int records) {
         Map<String, Object> settings = new LinkedHashMap<>(setup.settings());
-        settings.put("bootstrap.servers", setup.bootstrap());
         settings.put("acks", "all");
-        try (KafkaProducer<String, String> producer =
-                new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer())) {
+        try (KafkaProducer<String, String> producer = KafkaClients.producer(setup.bootstrap(), settings)) {
             produce(producer, setup, records);
         }
     }
@@ -217,28 +158,7 @@ public final class StreamsApp implements AutoCloseable {
         }
     }
 
-    public KafkaStreams streams() {
-        return streams;
-    }
-
-    /** Returns whether the state has ever been RUNNING, which is what readiness probes check. */
-    public boolean hasReportedRunning() {
-        return reportedRunning;
-    }
-
-    /** Returns the exception that stopped the application, if it has failed. */
-    public Optional<Throwable> failure() {
-        return Optional.ofNullable(failure.get());
-    }
-
     public Setup setup() {
         return setup;
-    }
-
-    /** Leaves the group and deletes the local state. */
-    @Override
-    public void close() {
-        streams.close(Duration.ofSeconds(30));
-        ownDirectory.ifPresent(Cleanup::delete);
     }
 }
