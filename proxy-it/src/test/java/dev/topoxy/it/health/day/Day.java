@@ -4,8 +4,7 @@ import dev.topoxy.testkit.broker.ClusterSpec;
 import dev.topoxy.testkit.broker.Coordinators;
 import dev.topoxy.testkit.broker.KafkaArtifacts;
 import dev.topoxy.testkit.broker.KafkaCluster;
-import dev.topoxy.testkit.broker.NewTopics;
-import java.io.IOException;
+import dev.topoxy.testkit.harness.TestEnvironment;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -24,13 +23,16 @@ import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
-import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 
 /** The broker, the proxies and the applications of the day. It samples the truth and all views while the script runs. */
 final class Day {
 
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(2);
+
+    private static final ClusterSpec BROKER = ClusterSpec.of(KafkaArtifacts.V4_3)
+            .withFastHeartbeats()
+            .withProperty("group.streams.session.timeout.ms", Long.toString(Instances.SESSION_TIMEOUT.toMillis()));
 
     /** A part of the script. */
     interface Story {
@@ -43,24 +45,21 @@ final class Day {
     private final Map<View.Role, View> views = new ConcurrentHashMap<>();
     private final List<Facts> applications = new CopyOnWriteArrayList<>();
     private final List<AutoCloseable> clients = new CopyOnWriteArrayList<>();
-    private final KafkaCluster cluster = KafkaCluster.start(ClusterSpec.of(KafkaArtifacts.V4_3)
-            .withFastHeartbeats()
-            .withProperty("group.streams.session.timeout.ms", Long.toString(Instances.SESSION_TIMEOUT.toMillis())));
-    private final Admin admin = cluster.admin();
-    private final TrueOffsets offsets = new TrueOffsets(admin);
-    private final Feed feed = new Feed(cluster.bootstrap());
+    private final TestEnvironment environment = new TestEnvironment(KafkaCluster.start(BROKER));
+    private final TrueOffsets offsets = new TrueOffsets(environment.admin);
+    private final Feed feed = new Feed(environment.cluster.bootstrap());
 
     /** Starts the proxies and the sampling. */
     void begin(Path directory) throws InterruptedException {
-        Coordinators.awaitReady(cluster);
+        Coordinators.awaitReady(environment.cluster);
         sideBySide(Stream.of(View.Role.values())
                 .<Story>map(role -> () -> startView(role, directory))
                 .toList());
         repeat(TrueOffsets.SAMPLE_INTERVAL, () -> offsets.sample(List.copyOf(applications)));
     }
 
-    private void startView(View.Role role, Path directory) throws IOException {
-        View view = new View(role, cluster.bootstrap(), directory);
+    private void startView(View.Role role, Path directory) {
+        View view = new View(role, environment, directory);
         views.put(role, view);
         repeat(
                 POLL_INTERVAL,
@@ -76,7 +75,7 @@ final class Day {
     }
 
     KafkaCluster cluster() {
-        return cluster;
+        return environment.cluster;
     }
 
     TrueOffsets offsets() {
@@ -97,19 +96,14 @@ final class Day {
 
     /** Creates the topics of a group, and begins to feed its inputs. */
     Facts add(String name, List<String> inputs, View.Role gateway) {
-        List<String> topics = Stream.concat(inputs.stream(), Pipeline.allOutputs(name).stream())
-                .toList();
-        NewTopics.create(
-                admin,
-                topics.stream()
-                        .map(topic -> new NewTopic(topic, TrueOffsets.PARTITIONS, (short) 1)
-                                .configs(
-                                        topic.startsWith("out.")
-                                                ? Map.of("max.message.bytes", "" + Pipeline.MAX_MESSAGE_BYTES)
-                                                : Map.of()))
-                        .toList());
         // If a producer's first batch arrives before the log exists, it can be retried out of order for two minutes.
-        NewTopics.awaitLogs(admin, topics, TrueOffsets.PARTITIONS);
+        environment.createTopics(Stream.concat(inputs.stream(), Pipeline.allOutputs(name).stream())
+                .map(topic -> new NewTopic(topic, TrueOffsets.PARTITIONS, (short) 1)
+                        .configs(
+                                topic.startsWith("out.")
+                                        ? Map.of("max.message.bytes", "" + Pipeline.MAX_MESSAGE_BYTES)
+                                        : Map.of()))
+                .toList());
         Facts facts = new Facts(name, inputs, gateway);
         applications.add(facts);
         feed.add(inputs);
@@ -219,10 +213,9 @@ final class Day {
             feed.close();
             sideBySide(clients.stream().<Story>map(client -> client::close).toList());
         } finally {
-            sideBySide(views.values().stream().<Story>map(view -> view::close).toList());
+            sideBySide(views.values().stream().<Story>map(view -> view::saveAnswers).toList());
             stories.shutdownNow();
-            admin.close(Duration.ZERO);
-            cluster.close();
+            environment.close();
         }
     }
 }

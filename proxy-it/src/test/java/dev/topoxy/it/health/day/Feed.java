@@ -1,5 +1,6 @@
 package dev.topoxy.it.health.day;
 
+import dev.topoxy.testkit.harness.KafkaClients;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -9,7 +10,6 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
-import org.apache.kafka.common.serialization.StringSerializer;
 
 /** Writes numbers to topics at a steady rate, without a proxy. It makes up for the time in which it could not write. */
 final class Feed implements AutoCloseable {
@@ -26,8 +26,7 @@ final class Feed implements AutoCloseable {
     private long next;
 
     Feed(String bootstrap) {
-        producer = new KafkaProducer<>(
-                Map.of("bootstrap.servers", bootstrap), new StringSerializer(), new StringSerializer());
+        producer = KafkaClients.producer(bootstrap, Map.of());
         var unused = timer.scheduleAtFixedRate(
                 this::sendBatch, 0, 1_000 * BATCH / RECORDS_PER_SECOND, TimeUnit.MILLISECONDS);
     }

@@ -1,19 +1,18 @@
 package dev.topoxy.it.health.day;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import dev.topoxy.app.testkit.FreePorts;
+import dev.topoxy.monitor.share.fleet.Mode;
+import dev.topoxy.testkit.broker.KafkaBroker;
+import dev.topoxy.testkit.harness.CommandResult;
+import dev.topoxy.testkit.harness.Proxy;
+import dev.topoxy.testkit.harness.ProxyBuilder;
+import dev.topoxy.testkit.harness.TestEnvironment;
 import dev.topoxy.testkit.process.Workspace;
-import dev.topoxy.testkit.proxy.CommandScreen;
 import dev.topoxy.testkit.proxy.ProxyProcess;
 import java.io.IOException;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -21,10 +20,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
 
 /** A process of Topoxy, as its users see it through the API and the commands. Keeps its answers for the {@link Laws}. */
-final class View implements AutoCloseable {
-
-    private static final ObjectMapper MAPPER = new ObjectMapper();
-    private static final HttpClient HTTP = HttpClient.newHttpClient();
+final class View {
 
     /** The place of a process in the fleet. */
     enum Role {
@@ -39,36 +35,23 @@ final class View implements AutoCloseable {
     }
 
     private final Role role;
-    private final String admin = "127.0.0.1:" + FreePorts.one();
-    private final ProxyProcess process;
+    private final Proxy proxy;
     private final List<Answer> answers = new CopyOnWriteArrayList<>();
     private final List<JsonNode> timelines = new CopyOnWriteArrayList<>();
     private final List<JsonNode> charts = new CopyOnWriteArrayList<>();
     private volatile Instant remembersSince = Instant.EPOCH;
 
-    View(Role role, String brokers, Path directory) throws IOException {
+    View(Role role, TestEnvironment environment, Path directory) {
         this.role = role;
-        String listen = role == Role.VIEWER ? admin : "127.0.0.1:" + FreePorts.consecutive(ProxyProcess.PORTS);
-        String settings = switch (role) {
-            case GATEWAY ->
-                "listen: " + listen + "\n    topology.changes: allow-safe"
-                        + "\n    telemetry.accept.rocksdb.crash.risk: true";
-            case LONE_GATEWAY -> "listen: " + listen;
-            case VIEWER -> "";
-        };
-        String config = """
-                mode: %s
-                admin: {listen: '%s'}
-                clusters:
-                  - bootstrap.servers: %s
-                    topology.description: {group.streams.topology.description.class: %s}
-                    %s
-                """.formatted(
-                role == Role.VIEWER ? "viewer" : "gateway", admin, brokers, isDurable() ? "kafka" : "memory", settings);
-        process = ProxyProcess.withConfig(
-                Files.writeString(directory.resolve(role + ".yaml"), config),
-                listen,
-                Workspace.target("logs").resolve("day-" + role + ".log"));
+        ProxyBuilder builder = environment
+                .newProxy(KafkaBroker.CLIENT)
+                .mode(role == Role.VIEWER ? Mode.VIEWER : Mode.GATEWAY)
+                .store(isDurable() ? "kafka" : "memory");
+        if (role == Role.GATEWAY) {
+            builder = builder.clusterSettings("topology.changes: allow-safe").threadMetrics();
+        }
+        proxy = builder.start(
+                directory.resolve(role + ".yaml"), Workspace.target("logs").resolve("day-" + role + ".log"));
     }
 
     Role role() {
@@ -76,7 +59,7 @@ final class View implements AutoCloseable {
     }
 
     ProxyProcess process() {
-        return process;
+        return proxy.process();
     }
 
     boolean isDurable() {
@@ -89,7 +72,7 @@ final class View implements AutoCloseable {
 
     /** Starts the process again, after a graceful stop if it still runs. */
     void restart() {
-        process.restart();
+        process().restart();
         remembersSince = isDurable() ? remembersSince : Instant.now();
     }
 
@@ -100,21 +83,7 @@ final class View implements AutoCloseable {
     /** Asks the API for the list of applications. A process that is down or too busy gives no answer. */
     Optional<Answer> poll() {
         Instant at = Instant.now();
-        HttpRequest request = HttpRequest.newBuilder(
-                        URI.create("http://" + admin + "/api/v1/clusters/main/applications"))
-                .timeout(Duration.ofSeconds(10))
-                .build();
-        try {
-            HttpResponse<String> response = HTTP.send(request, HttpResponse.BodyHandlers.ofString());
-            return response.statusCode() == 200
-                    ? Optional.of(keep(at, MAPPER.readTree(response.body())))
-                    : Optional.empty();
-        } catch (IOException e) {
-            return Optional.empty();
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            return Optional.empty();
-        }
+        return proxy.api().getIfOk("applications").map(list -> keep(at, list));
     }
 
     private Answer keep(Instant at, JsonNode list) {
@@ -146,14 +115,12 @@ final class View implements AutoCloseable {
 
     /** Returns the JSON that a command prints, whatever its exit code. Throws an {@link AssertionError} without any. */
     JsonNode command(String name, String... options) {
-        String screen = CommandScreen.of(
-                name,
-                Stream.concat(Stream.of(options), Stream.of("--admin=http://" + admin, "--format=json"))
-                        .toArray(String[]::new));
+        CommandResult result = proxy.run(
+                name, Stream.concat(Stream.of(options), Stream.of("--format=json")).toList());
         try {
-            return MAPPER.readTree(screen);
-        } catch (IOException e) {
-            throw new AssertionError("topoxy " + name + " printed: " + screen, e);
+            return result.json();
+        } catch (UncheckedIOException e) {
+            throw new AssertionError("topoxy " + name + " printed: " + result, e);
         }
     }
 
@@ -169,10 +136,8 @@ final class View implements AutoCloseable {
         return charts;
     }
 
-    /** Ends the process, and writes its answers next to its log. */
-    @Override
-    public void close() throws IOException {
-        process.kill9();
+    /** Writes the answers next to the log of the process. */
+    void saveAnswers() throws IOException {
         Files.write(
                 Workspace.target("logs").resolve("day-" + role + "-answers.jsonl"),
                 Stream.concat(answers.stream().map(Answer::list), timelines.stream())

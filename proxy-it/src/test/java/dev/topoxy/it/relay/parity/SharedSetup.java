@@ -6,6 +6,7 @@ import dev.topoxy.testkit.broker.ClusterSpec;
 import dev.topoxy.testkit.broker.Coordinators;
 import dev.topoxy.testkit.broker.KafkaArtifacts;
 import dev.topoxy.testkit.broker.KafkaCluster;
+import dev.topoxy.testkit.harness.TestEnvironment;
 import dev.topoxy.testkit.process.ChildJvm;
 import dev.topoxy.testkit.process.Workspace;
 import dev.topoxy.testkit.proxy.ImageRuntime;
@@ -28,7 +29,6 @@ import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.stream.Collectors;
-import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.jspecify.annotations.Nullable;
 
@@ -41,8 +41,6 @@ final class SharedSetup {
     /** Only the twin cluster has this node, which gets the same automatic port. */
     private static final int SECOND_NODE = 1123;
 
-    private record Cluster(KafkaCluster brokers, Admin admin) {}
-
     private final Certificates certificates;
     private final Path directory;
     private final Path hosts;
@@ -50,11 +48,11 @@ final class SharedSetup {
     private final Path proxyLog = log("proxy");
     private final Deque<AutoCloseable> running = new ArrayDeque<>();
     private final Map<Library, ProducerProcess> producers = new EnumMap<>(Library.class);
-    private @Nullable Cluster oldCluster;
-    private @Nullable Cluster newCluster;
+    private @Nullable TestEnvironment oldCluster;
+    private @Nullable TestEnvironment newCluster;
 
     /** Has the id of the old cluster. */
-    private @Nullable Cluster twinCluster;
+    private @Nullable TestEnvironment twinCluster;
 
     SharedSetup(Path directory) throws Exception {
         this.directory = directory;
@@ -86,8 +84,8 @@ final class SharedSetup {
                         spec.withNodes(NODE, SECOND_NODE).withOnlyController(NODE),
                         withTwin,
                         fault -> fault.newAdvertises)));
-        Coordinators.awaitReady(oldCluster.brokers);
-        Coordinators.awaitReady(newCluster.brokers);
+        Coordinators.awaitReady(oldCluster.cluster);
+        Coordinators.awaitReady(newCluster.cluster);
 
         startProxy(stages);
         producers.put(Library.JAVA, keep(ProducerProcess.java(hosts, log("java"))));
@@ -109,8 +107,8 @@ final class SharedSetup {
         return spec;
     }
 
-    private Cluster keepWithAdmin(KafkaCluster cluster) {
-        return new Cluster(keep(cluster), keep(cluster.admin()));
+    private TestEnvironment keepWithAdmin(KafkaCluster cluster) {
+        return keep(new TestEnvironment(cluster));
     }
 
     private void startProxy(List<FaultStage> stages) throws IOException {
@@ -147,14 +145,14 @@ final class SharedSetup {
     }
 
     KafkaCluster oldCluster() {
-        return Objects.requireNonNull(oldCluster).brokers;
+        return Objects.requireNonNull(oldCluster).cluster;
     }
 
     KafkaCluster newCluster(Fault fault) {
-        return newClusterOf(fault).brokers;
+        return newClusterOf(fault).cluster;
     }
 
-    private Cluster newClusterOf(Fault fault) {
+    private TestEnvironment newClusterOf(Fault fault) {
         return Objects.requireNonNull(usesTwin(fault) ? twinCluster : newCluster);
     }
 
@@ -193,11 +191,11 @@ final class SharedSetup {
                 fault.twoNodes ? Map.of(0, List.of(NODE), 1, List.of(SECOND_NODE)) : onFirst);
     }
 
-    private static void create(@Nullable Cluster cluster, List<String> names, Map<Integer, List<Integer>> replicas)
+    private static void create(@Nullable TestEnvironment environment, List<String> names, Map<Integer, List<Integer>> replicas)
             throws Exception {
         List<NewTopic> topics =
                 names.stream().map(name -> new NewTopic(name, replicas)).toList();
-        Objects.requireNonNull(cluster).admin.createTopics(topics).all().get(2, TimeUnit.MINUTES);
+        Objects.requireNonNull(environment).admin.createTopics(topics).all().get(2, TimeUnit.MINUTES);
     }
 
     Scrape metrics() throws IOException, InterruptedException {
