@@ -2,11 +2,12 @@ package dev.topoxy.it.records;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.topoxy.testkit.topics.TopicChangePlatform;
+import dev.topoxy.monitor.share.fleet.Mode;
 import dev.topoxy.testkit.topics.Shape;
 import dev.topoxy.testkit.topics.Shape.Logic;
 import dev.topoxy.testkit.topics.Shape.Route;
 import dev.topoxy.testkit.topics.Shape.Source;
+import dev.topoxy.testkit.topics.TopicChangePlatform;
 import dev.topoxy.testkit.topics.TwinTrial;
 import dev.topoxy.testkit.topics.TwinTrial.Change;
 import dev.topoxy.testkit.topics.TwinTrial.Outcome;
@@ -29,7 +30,7 @@ class TwinsIT {
 
         try (TopicChangePlatform platform = new TopicChangePlatform(directory)) {
             List<Outcome> outcomes = new TwinTrial(
-                            platform, platform.start("gateway", "memory", ""), "twins", latestValues, changes)
+                            platform, platform.start(Mode.GATEWAY, "memory"), "twins", latestValues, changes)
                     .play();
 
             assertThat(outcomes)

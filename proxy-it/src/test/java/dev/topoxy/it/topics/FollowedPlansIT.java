@@ -1,5 +1,6 @@
 package dev.topoxy.it.topics;
 
+import static dev.topoxy.testkit.topics.TopicChangePlatform.ask;
 import static dev.topoxy.testkit.topics.TopicChangePlatform.patiently;
 import static dev.topoxy.testkit.topics.Shape.Logic.COPY;
 import static dev.topoxy.testkit.topics.Shape.Logic.COUNT;
@@ -21,12 +22,14 @@ import static dev.topoxy.testkit.topics.Shape.Source.TABLE;
 import static dev.topoxy.testkit.topics.Shape.Source.TWO_TOPICS;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.topoxy.monitor.share.fleet.Mode;
+import dev.topoxy.testkit.harness.Proxy;
 import dev.topoxy.testkit.process.OperatorShell;
 import dev.topoxy.testkit.topics.Edits;
 import dev.topoxy.testkit.topics.Feed;
-import dev.topoxy.testkit.topics.TopicChangePlatform;
 import dev.topoxy.testkit.topics.Shape;
 import dev.topoxy.testkit.topics.ShapeApp;
+import dev.topoxy.testkit.topics.TopicChangePlatform;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -106,13 +109,13 @@ class FollowedPlansIT {
     @Timeout(value = 25, unit = TimeUnit.MINUTES)
     void the_printed_steps_alone_give_right_results(@TempDir Path directory) throws Exception {
         try (TopicChangePlatform platform = new TopicChangePlatform(directory)) {
-            TopicChangePlatform.Proxy gateway = platform.start("gateway", "memory", ALLOW);
+            Proxy gateway = platform.start(Mode.GATEWAY, "memory", ALLOW);
             var shell = new OperatorShell(directory, Map.of("BOOTSTRAP_SERVERS", platform.cluster.bootstrap()));
             for (String protocol : List.of("classic", "streams")) {
                 for (Case each : CASES) {
                     String id = "plan." + protocol + "." + each.name;
                     begin(id, () -> {
-                        ShapeApp app = new ShapeApp(id, each.shape, protocol, List.of(gateway.bootstrap));
+                        ShapeApp app = new ShapeApp(id, each.shape, protocol, List.of(gateway.bootstrap()));
                         // This case has both kinds of commands.
                         boolean runsTools = each.name.equals("count");
                         follow(
@@ -153,9 +156,9 @@ class FollowedPlansIT {
         try (TopicChangePlatform platform = new TopicChangePlatform(directory)) {
             List<String> sidecars = new ArrayList<>();
             for (int i = 0; i < 2; i++) {
-                sidecars.add(platform.start("sidecar", "kafka", ALLOW).bootstrap);
+                sidecars.add(platform.start(Mode.SIDECAR, "kafka", ALLOW).bootstrap());
             }
-            TopicChangePlatform.Proxy viewer = platform.start("viewer", "kafka", "");
+            Proxy viewer = platform.start(Mode.VIEWER, "kafka");
             Case count = new Case("fleet", Shape.of(STREAM, DIRECT, COUNT).named());
             ShapeApp app = new ShapeApp("plan.fleet", count.shape, "streams", sidecars);
             app.settings.putAll(Map.of("default.dsl.store", "rocksDB", "processing.guarantee", "exactly_once_v2"));
@@ -165,7 +168,7 @@ class FollowedPlansIT {
     }
 
     private static void follow(
-            TopicChangePlatform platform, TopicChangePlatform.Proxy proxy, ShapeApp app, Case subject, PlanFollower.Shell shell) {
+            TopicChangePlatform platform, Proxy proxy, ShapeApp app, Case subject, PlanFollower.Shell shell) {
         platform.createTopicsOf(app);
         try (app;
                 Feed feed = new Feed(app.shape, platform.cluster.bootstrap(), List.of(app.id))) {
@@ -181,7 +184,7 @@ class FollowedPlansIT {
             feed.resume();
             awaitRound(feed);
             patiently("Topoxy to see it read")
-                    .until(() -> proxy.run("topic", topic).output(), text -> text.contains("last seen"));
+                    .until(() -> ask(proxy, "topic", topic).output(), text -> text.contains("last seen"));
 
             user.follow(topic, PARTITIONS);
 
@@ -217,9 +220,9 @@ class FollowedPlansIT {
         Matcher call = TOPICS_TOOL.matcher(line);
         assertThat(call.matches()).as(line).isTrue();
         if (call.group(1).equals("create")) {
-            platform.create(call.group(2), Integer.parseInt(call.group(3)));
+            platform.createTopic(call.group(2), Integer.parseInt(call.group(3)));
         } else {
-            platform.grow(call.group(2).replace("\\.", "."), Integer.parseInt(call.group(3)));
+            platform.growTopic(call.group(2).replace("\\.", "."), Integer.parseInt(call.group(3)));
         }
     }
 }

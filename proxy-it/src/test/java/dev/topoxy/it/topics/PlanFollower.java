@@ -1,13 +1,15 @@
 package dev.topoxy.it.topics;
 
+import static dev.topoxy.testkit.topics.TopicChangePlatform.askAboutGrowth;
 import static dev.topoxy.testkit.topics.TopicChangePlatform.patiently;
+import static dev.topoxy.testkit.topics.TopicChangePlatform.publish;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.topoxy.testkit.harness.CommandResult;
+import dev.topoxy.testkit.harness.Proxy;
 import dev.topoxy.testkit.topics.Conditions;
 import dev.topoxy.testkit.topics.Feed;
-import dev.topoxy.testkit.topics.TopicChangePlatform;
-import dev.topoxy.testkit.topics.TopicChangePlatform.Answer;
 import dev.topoxy.testkit.topics.ShapeApp;
 import java.io.IOException;
 import java.time.Duration;
@@ -35,7 +37,7 @@ final class PlanFollower {
         void paste(String line) throws Exception;
     }
 
-    private final TopicChangePlatform.Proxy proxy;
+    private final Proxy proxy;
     private final Shell shell;
     private final ShapeApp app;
     private final Feed feed;
@@ -47,7 +49,7 @@ final class PlanFollower {
     private final List<String> kinds = new ArrayList<>();
     private boolean areProducersStopped;
 
-    PlanFollower(TopicChangePlatform.Proxy proxy, Shell shell, ShapeApp app, Feed feed) {
+    PlanFollower(Proxy proxy, Shell shell, ShapeApp app, Feed feed) {
         this.proxy = proxy;
         this.shell = shell;
         this.app = app;
@@ -72,7 +74,7 @@ final class PlanFollower {
                     assertThat(takeSteps(topic, partitions, ""))
                             .as("after %s", kinds)
                             .isEmpty();
-                    Answer answer = proxy.topic(topic, partitions, confirmed, "text");
+                    CommandResult answer = askAboutGrowth(proxy, topic, partitions, confirmed, "text");
                     assertThat(answer.exitCode()).as(answer.output()).isZero();
                 });
     }
@@ -80,7 +82,7 @@ final class PlanFollower {
     /** Takes steps up to one of the kind {@code end}. Returns the step for which the user must wait, if any. */
     private Optional<JsonNode> takeSteps(String topic, int partitions, String end) throws Exception {
         while (true) {
-            Answer answer = proxy.topic(topic, partitions, confirmed, "json");
+            CommandResult answer = askAboutGrowth(proxy, topic, partitions, confirmed, "json");
             assertThat(answer.json().at("/change/obstacles")).isEmpty();
             Optional<JsonNode> next = answer.json()
                     .at("/change/steps")
@@ -110,7 +112,7 @@ final class PlanFollower {
                 if (command.isEmpty() || !taken.add(app.topology().describe().toString())) {
                     return false;
                 }
-                proxy.publish(app);
+                publish(proxy, app);
                 return true;
             }
             case "confirm" -> check(step.path("condition").asText(), text, code);
@@ -185,7 +187,7 @@ final class PlanFollower {
         patiently("the new version of " + app.id).until(app::isRunning);
         if (text.contains("publish the new topology")) {
             taken.add(app.topology().describe().toString());
-            proxy.publish(app);
+            publish(proxy, app);
         }
     }
 }

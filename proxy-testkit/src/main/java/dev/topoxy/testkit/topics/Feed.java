@@ -1,5 +1,6 @@
 package dev.topoxy.testkit.topics;
 
+import dev.topoxy.testkit.harness.KafkaClients;
 import dev.topoxy.testkit.topics.Shape.Logic;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -12,7 +13,6 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
-import org.apache.kafka.common.serialization.StringSerializer;
 
 /**
  * Sends the same distinct records to some applications of one shape, one to each input in every tick, and knows their right
@@ -60,8 +60,7 @@ final class Feed implements AutoCloseable {
     /** A new producer knows the topic's partitions at once. An old one finds them within five minutes. */
     synchronized void restartProducerOf(List<String> applications) {
         producers.forEach(KafkaProducer::flush);
-        var producer = new KafkaProducer<>(
-                Map.of("bootstrap.servers", bootstrap), new StringSerializer(), new StringSerializer());
+        var producer = KafkaClients.producer(bootstrap, Map.of());
         producers.add(producer);
         applications.forEach(id -> byApplication.put(id, producer));
     }

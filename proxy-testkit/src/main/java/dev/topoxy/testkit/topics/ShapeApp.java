@@ -1,6 +1,9 @@
 package dev.topoxy.testkit.topics;
 
+import dev.topoxy.testkit.harness.StreamsInstance;
 import dev.topoxy.testkit.process.Cleanup;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -9,11 +12,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Properties;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.serialization.Serdes;
 import org.apache.kafka.streams.CloseOptions;
 import org.apache.kafka.streams.KafkaStreams;
 import org.apache.kafka.streams.Topology;
@@ -34,7 +35,7 @@ final class ShapeApp implements AutoCloseable {
     private final List<String> bootstraps;
     private final Path directory = Cleanup.temporaryDirectory("topoxy-streams-");
     private final Map<String, String> results = new ConcurrentHashMap<>();
-    private final List<KafkaStreams> instances = new ArrayList<>();
+    private final List<StreamsInstance> instances = new ArrayList<>();
     private volatile @Nullable Throwable failure;
 
     /** Creates an application with one instance for each address. */
@@ -57,30 +58,30 @@ final class ShapeApp implements AutoCloseable {
         return ShapeTopology.of(shape, id, edits, results);
     }
 
+    /** Writes the description of the topology to a file, and returns its path. */
+    Path writeDescription() throws IOException {
+        return Files.writeString(directory.resolve(id + ".txt"), topology().describe().toString());
+    }
+
     void start() {
         for (String bootstrap : bootstraps) {
-            Properties properties = new Properties();
-            properties.put("application.id", id);
-            properties.put("bootstrap.servers", bootstrap);
-            properties.put(
-                    "state.dir",
-                    directory.resolve("instance-" + instances.size()).toString());
-            properties.put("default.key.serde", Serdes.StringSerde.class);
-            properties.put("default.value.serde", Serdes.StringSerde.class);
-            properties.putAll(settings);
-            KafkaStreams instance = new KafkaStreams(topology(), properties);
-            instance.setUncaughtExceptionHandler(e -> {
+            Map<String, Object> all = new HashMap<>(StreamsInstance.STRING_SERDES);
+            all.put("application.id", id);
+            all.put("bootstrap.servers", bootstrap);
+            all.put("state.dir", directory.resolve("instance-" + instances.size()).toString());
+            all.putAll(settings);
+            StreamsInstance instance = new StreamsInstance(topology(), all, e -> {
                 failure = e;
                 return StreamThreadExceptionResponse.SHUTDOWN_CLIENT;
             });
             instances.add(instance);
-            instance.start();
+            instance.streams().start();
         }
     }
 
     void stop() {
-        instances.forEach(instance ->
-                instance.close(CloseOptions.groupMembershipOperation(CloseOptions.GroupMembershipOperation.LEAVE_GROUP)
+        instances.forEach(instance -> instance.streams()
+                .close(CloseOptions.groupMembershipOperation(CloseOptions.GroupMembershipOperation.LEAVE_GROUP)
                         .withTimeout(Duration.ofMinutes(1))));
         instances.clear();
     }
@@ -94,11 +95,11 @@ final class ShapeApp implements AutoCloseable {
     }
 
     void pause() {
-        instances.forEach(KafkaStreams::pause);
+        instances.forEach(instance -> instance.streams().pause());
     }
 
     void resume() {
-        instances.forEach(KafkaStreams::resume);
+        instances.forEach(instance -> instance.streams().resume());
     }
 
     Optional<Throwable> failure() {
@@ -106,7 +107,7 @@ final class ShapeApp implements AutoCloseable {
     }
 
     boolean isRunning() {
-        return instances.stream().allMatch(instance -> instance.state() == KafkaStreams.State.RUNNING)
+        return instances.stream().allMatch(instance -> instance.streams().state() == KafkaStreams.State.RUNNING)
                 && assigned().findAny().isPresent();
     }
 
@@ -115,10 +116,7 @@ final class ShapeApp implements AutoCloseable {
     }
 
     private Stream<TopicPartition> assigned() {
-        return instances.stream()
-                .flatMap(instance -> instance.metadataForLocalThreads().stream())
-                .flatMap(thread -> thread.activeTasks().stream())
-                .flatMap(task -> task.topicPartitions().stream());
+        return instances.stream().flatMap(StreamsInstance::activeTasks).flatMap(task -> task.topicPartitions().stream());
     }
 
     Map<String, String> results() {

@@ -1,10 +1,14 @@
 package dev.topoxy.testkit.topics;
 
+import static dev.topoxy.testkit.topics.TopicChangePlatform.askAboutGrowth;
+import static dev.topoxy.testkit.topics.TopicChangePlatform.askAboutProtocol;
 import static dev.topoxy.testkit.topics.TopicChangePlatform.happensWithin;
 import static dev.topoxy.testkit.topics.TopicChangePlatform.patiently;
+import static dev.topoxy.testkit.topics.TopicChangePlatform.publish;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.topoxy.testkit.topics.TopicChangePlatform.Answer;
+import dev.topoxy.testkit.harness.CommandResult;
+import dev.topoxy.testkit.harness.Proxy;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -73,7 +77,7 @@ final class TwinTrial {
     }
 
     /** What has come of one change. {@code differences} counts the results that are not those of the twin. */
-    record Outcome(String application, Shape shape, Change change, Answer answer, long differences, String failure) {
+    record Outcome(String application, Shape shape, Change change, CommandResult answer, long differences, String failure) {
         boolean isHarmless() {
             return differences == 0 && failure.isEmpty();
         }
@@ -86,18 +90,18 @@ final class TwinTrial {
     }
 
     private final TopicChangePlatform platform;
-    private final TopicChangePlatform.Proxy gateway;
+    private final Proxy gateway;
     private final Shape shape;
     private final ShapeApp twin;
     private final Map<ShapeApp, Change> changes = new LinkedHashMap<>();
 
-    TwinTrial(TopicChangePlatform platform, TopicChangePlatform.Proxy gateway, String name, Shape shape, List<Change> planned) {
+    TwinTrial(TopicChangePlatform platform, Proxy gateway, String name, Shape shape, List<Change> planned) {
         this.platform = platform;
         this.gateway = gateway;
         this.shape = shape;
         twin = new ShapeApp(name + ".twin", shape, "classic", List.of(platform.cluster.bootstrap()));
         for (Change change : planned) {
-            var app = new ShapeApp(name + "." + changes.size(), shape, change.protocol, List.of(gateway.bootstrap));
+            var app = new ShapeApp(name + "." + changes.size(), shape, change.protocol, List.of(gateway.bootstrap()));
             if (change.twist == Twist.STARTS_AT_LATEST) {
                 app.settings.put("auto.offset.reset", "latest");
             }
@@ -115,7 +119,7 @@ final class TwinTrial {
             patiently("the start of " + shape).until(() -> all.stream().allMatch(TwinTrial::hasStarted));
             changes.keySet().removeIf(app -> app.failure().isPresent());
             warmUp(feed);
-            Map<ShapeApp, Answer> answers = new LinkedHashMap<>();
+            Map<ShapeApp, CommandResult> answers = new LinkedHashMap<>();
             for (ShapeApp app : changes.keySet()) {
                 answers.put(app, askAndChange(app, feed));
             }
@@ -144,7 +148,7 @@ final class TwinTrial {
     private void warmUp(Feed feed) throws Exception {
         for (ShapeApp app : changes.keySet()) {
             if (app.isClassic()) {
-                gateway.publish(app);
+                publish(gateway, app);
             }
         }
         feed.resume();
@@ -162,10 +166,10 @@ final class TwinTrial {
         patiently("the feed").until(() -> feed.ticks() >= last);
     }
 
-    private Answer askAndChange(ShapeApp app, Feed feed) throws Exception {
+    private CommandResult askAndChange(ShapeApp app, Feed feed) throws Exception {
         Change change = changes.getOrDefault(app, Change.SWITCH);
         if (change.equals(Change.SWITCH)) {
-            Answer answer = gateway.checkProtocol(app.id);
+            CommandResult answer = askAboutProtocol(gateway, app.id);
             app.stop();
             app.settings.put("group.protocol", "streams");
             app.start();
@@ -174,7 +178,7 @@ final class TwinTrial {
         String topic = app.topic(change.input);
         List<String> confirmed = new ArrayList<>();
         for (JsonNode conditions :
-                gateway.topic(topic, target(change), List.of(), "json").json().findValues("conditions")) {
+                askAboutGrowth(gateway, topic, target(change), List.of(), "json").json().findValues("conditions")) {
             conditions.forEach(each -> {
                 if (Conditions.holds(
                         app, each.path("name").asText(), each.path("statement").asText())) {
@@ -182,8 +186,8 @@ final class TwinTrial {
                 }
             });
         }
-        Answer answer = gateway.topic(topic, target(change), confirmed, "text");
-        platform.grow(topic, target(change));
+        CommandResult answer = askAboutGrowth(gateway, topic, target(change), confirmed, "text");
+        platform.growTopic(topic, target(change));
         if (change.twist != Twist.OLD_PRODUCER) {
             feed.restartProducerOf(List.of(app.id));
         }
@@ -203,7 +207,7 @@ final class TwinTrial {
                         && (isGlobal || app.reads(topic, target(change) - 1)));
     }
 
-    private List<Outcome> compare(Feed feed, Map<ShapeApp, Answer> answers) {
+    private List<Outcome> compare(Feed feed, Map<ShapeApp, CommandResult> answers) {
         Map<String, String> right = feed.expected();
         patiently("the twin of " + shape).until(() -> twin.differencesTo(right), differences -> differences == 0);
         happensWithin(

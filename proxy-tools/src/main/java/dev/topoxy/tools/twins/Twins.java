@@ -1,9 +1,11 @@
 package dev.topoxy.tools.twins;
 
+import dev.topoxy.monitor.share.fleet.Mode;
+import dev.topoxy.testkit.harness.Proxy;
 import dev.topoxy.testkit.process.Cleanup;
 import dev.topoxy.testkit.process.Workspace;
-import dev.topoxy.testkit.topics.TopicChangePlatform;
 import dev.topoxy.testkit.topics.Shape;
+import dev.topoxy.testkit.topics.TopicChangePlatform;
 import dev.topoxy.testkit.topics.TwinTrial;
 import dev.topoxy.testkit.topics.TwinTrial.Change;
 import dev.topoxy.testkit.topics.TwinTrial.Outcome;
@@ -41,7 +43,7 @@ final class Twins {
         List<Outcome> outcomes = new ArrayList<>();
         int unplayed = 0;
         try (TopicChangePlatform platform = new TopicChangePlatform(Cleanup.temporaryDirectory("topoxy-twins-"))) {
-            TopicChangePlatform.Proxy gateway = platform.start("gateway", "memory", "");
+            Proxy gateway = platform.start(Mode.GATEWAY, "memory");
             List<Future<List<Outcome>>> trials = new ArrayList<>();
             for (int seed = first; seed < first + Integer.parseInt(args[1]); seed++) {
                 TwinTrial trial = generate(platform, gateway, seed);
@@ -60,7 +62,7 @@ final class Twins {
         System.exit(judge(outcomes, unplayed) ? 0 : 1);
     }
 
-    private static TwinTrial generate(TopicChangePlatform platform, TopicChangePlatform.Proxy gateway, int seed) {
+    private static TwinTrial generate(TopicChangePlatform platform, Proxy gateway, int seed) {
         // The first numbers of neighboring seeds are alike.
         Random random = new Random(new Random(seed).nextLong());
         Shape shape = Shape.generate(random);
