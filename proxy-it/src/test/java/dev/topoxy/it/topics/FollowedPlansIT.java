@@ -31,7 +31,6 @@ import dev.topoxy.testkit.topics.Shape;
 import dev.topoxy.testkit.topics.ShapeApp;
 import dev.topoxy.testkit.topics.TopicChangePlatform;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -204,7 +203,6 @@ class FollowedPlansIT {
 
     private static void awaitRightResults(ShapeApp app, Feed feed, PlanFollower user) {
         patiently("the results")
-                .atMost(Duration.ofMinutes(1))
                 .untilAsserted(() -> assertThat(app.results())
                         .as("after %s, with %s", user.kinds(), app.failure())
                         .containsExactlyInAnyOrderEntriesOf(feed.expected()));
