@@ -1,4 +1,4 @@
-package dev.topoxy.it.kip1331;
+package dev.topoxy.it.bystanders;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
