@@ -1,4 +1,4 @@
-/** Hostile clients, slow readers and random failures neither end the proxy nor cost others a record. */
+/** Hostile clients, slow readers, blocking plugins and random failures do not harm the other clients. */
 @NullMarked
 package dev.topoxy.it.overload;
 

@@ -30,6 +30,9 @@ final class Day {
 
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(2);
 
+    /** How long a true answer may take, also on a starved machine. The monitor's replays assert the promised times. */
+    private static final Duration PATIENCE = Duration.ofMinutes(5);
+
     private static final ClusterSpec BROKER = ClusterSpec.of(KafkaArtifacts.V4_3)
             .withFastHeartbeats()
             .withProperty("group.streams.session.timeout.ms", Long.toString(Instances.SESSION_TIMEOUT.toMillis()));
@@ -141,26 +144,26 @@ final class Day {
     }
 
     /** Waits until each view of the applications has made each claim, or the time is up. Call it right after a step. */
-    void expect(String step, List<Facts> subjects, Duration within, List<Claim> claims) throws InterruptedException {
+    void expect(String step, List<Facts> subjects, List<Claim> claims) throws InterruptedException {
         log.print(step);
+        Instant start = Instant.now();
         List<Story> waits = new ArrayList<>();
         for (View view : views.values()) {
             for (Facts facts : subjects.stream().filter(view::shows).toList()) {
-                Deadline deadline = new Deadline(within);
-                waits.add(() -> expect(step, view, facts, deadline, claims));
+                waits.add(() -> expect(step, view, facts, start, claims));
             }
         }
         sideBySide(waits);
     }
 
-    private void expect(String step, View view, Facts facts, Deadline deadline, List<Claim> claims)
+    private void expect(String step, View view, Facts facts, Instant start, List<Claim> claims)
             throws InterruptedException {
         String subject = DayLog.subject(view, facts);
         List<String> times = new ArrayList<>();
         for (Claim claim : claims) {
             try {
-                awaitClaim(claim, view, facts, deadline);
-                times.add(claim.name() + " after " + deadline.elapsed().toSeconds() + " s");
+                awaitClaim(claim, view, facts, start);
+                times.add(claim.name() + " after " + Duration.between(start, Instant.now()).toSeconds() + " s");
             } catch (AssertionError | RuntimeException e) {
                 log.mismatch(Instant.now(), subject, "lacks " + claim.name(), "After \"" + step + "\": " + e);
             }
@@ -168,11 +171,11 @@ final class Day {
         log.print("  " + subject + " has " + String.join(", ", times));
     }
 
-    private static void awaitClaim(Claim claim, View view, Facts facts, Deadline deadline) throws InterruptedException {
+    private static void awaitClaim(Claim claim, View view, Facts facts, Instant start) throws InterruptedException {
         while (true) {
-            boolean isLastAttempt = deadline.hasPassed();
+            boolean isLastAttempt = Instant.now().isAfter(start.plus(PATIENCE));
             try {
-                claim.check().verify(view, facts, deadline.start());
+                claim.check().verify(view, facts, start);
                 return;
             } catch (AssertionError e) {
                 if (isLastAttempt) {

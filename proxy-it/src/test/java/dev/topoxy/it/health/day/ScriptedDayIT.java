@@ -24,9 +24,6 @@ class ScriptedDayIT {
 
     private static final Pattern SELECTED = Pattern.compile(System.getProperty("topoxy.day", ""));
 
-    /** How long a true answer may take, also on a starved machine. The monitor's replays assert the promised times. */
-    private static final Duration PATIENCE = Duration.ofMinutes(5);
-
     /** Too short for members to fall silent, and long enough for the lag to change. */
     private static final Duration PAUSE = Duration.ofSeconds(12);
 
@@ -46,7 +43,7 @@ class ScriptedDayIT {
         day.sideBySide(List.of(this::atFleet, story("lone", this::atLoneGateway)));
         story("outage", this::brokerDies).play();
         day.feed().close();
-        day.expect("The input has ended", day.applications(), PATIENCE, List.of(Claim.exactLag(day.offsets())));
+        day.expect("The input has ended", day.applications(), List.of(Claim.exactLag(day.offsets())));
 
         List<String> mismatches = day.mismatches(SELECTED.pattern().isEmpty());
         assertThat(mismatches)
@@ -59,7 +56,7 @@ class ScriptedDayIT {
     }
 
     private void expect(Facts application, String step) throws InterruptedException {
-        day.expect(application.name() + " " + step, List.of(application), PATIENCE, Claim.EVERYTHING);
+        day.expect(application.name() + " " + step, List.of(application), Claim.EVERYTHING);
     }
 
     private Instances start(String name, View.Role gateway) {
@@ -77,7 +74,7 @@ class ScriptedDayIT {
                 story("slow", this::slowVersion),
                 story("rejected", this::rejectedWrites),
                 story("crash", this::crash)));
-        day.expect("Nothing has happened to the bystander", List.of(bystander), PATIENCE, List.of(Claim.STEADY_RATES));
+        day.expect("Nothing has happened to the bystander", List.of(bystander), List.of(Claim.STEADY_RATES));
         story("restart", this::fleetRestarts).play();
     }
 
@@ -92,17 +89,16 @@ class ScriptedDayIT {
         expect(orders.facts(), "was rolled back");
 
         orders.deploy(Pipeline.CACHED);
-        day.expect("orders has a third version", List.of(orders.facts()), PATIENCE, List.of(Claim.VERSIONS));
+        day.expect("orders has a third version", List.of(orders.facts()), List.of(Claim.VERSIONS));
 
         orders.deploy(Pipeline.FIRST);
-        day.expect("orders was rolled back again", List.of(orders.facts()), PATIENCE, List.of(Claim.VERSIONS));
+        day.expect("orders was rolled back again", List.of(orders.facts()), List.of(Claim.VERSIONS));
 
         Period refusal = orders.facts().begin(Trouble.REFUSED_VERSION);
         orders.deployInVain(Pipeline.AUDITED);
         day.expect(
                 "orders was refused a version whose store has missed records",
                 List.of(orders.facts()),
-                PATIENCE,
                 List.of(Claim.STATUS));
 
         refusal.end();
@@ -140,7 +136,7 @@ class ScriptedDayIT {
 
     private void badVersion(String name, Trouble trouble, Pipeline bad, Pipeline good) throws InterruptedException {
         Instances application = start(name, GATEWAY);
-        day.expect(name + " has started", List.of(application.facts()), PATIENCE, List.of(Claim.VERSIONS));
+        day.expect(name + " has started", List.of(application.facts()), List.of(Claim.VERSIONS));
 
         Period period = application.facts().begin(trouble);
         application.deploy(bad);
@@ -167,8 +163,8 @@ class ScriptedDayIT {
         viewer.restart();
         List<Facts> all = day.shownBy(viewer);
         day.sideBySide(List.of(
-                () -> day.expect("The charts begin again", all, PATIENCE, List.of(Claim.CHART)),
-                () -> day.expect("The gateway and the viewer have restarted", all, PATIENCE, Claim.EVERYTHING)));
+                () -> day.expect("The charts begin again", all, List.of(Claim.CHART)),
+                () -> day.expect("The gateway and the viewer have restarted", all, Claim.EVERYTHING)));
     }
 
     private void restart(View gateway) {
@@ -207,7 +203,7 @@ class ScriptedDayIT {
         Listener letters = day.closedAtEnd(new Listener(listeners, bootstrap, "in.letters"));
         Instances reports = start("reports", LONE_GATEWAY);
         Facts bystander = start("neighbor", LONE_GATEWAY).facts();
-        day.expect("The lone gateway has its clients", day.shownBy(gateway), PATIENCE, Claim.EVERYTHING);
+        day.expect("The lone gateway has its clients", day.shownBy(gateway), Claim.EVERYTHING);
         joining.end();
 
         listeners.begin(Trouble.LOST_CONSUMER);
@@ -234,8 +230,8 @@ class ScriptedDayIT {
         all.forEach(each -> each.note(Trouble.OUTAGE, outage));
         day.cluster().broker().kill9();
         day.sideBySide(List.of(
-                () -> day.expect("The broker is dead", running, PATIENCE, List.of(Claim.NO_ACTIVITY)),
-                () -> day.expect("The broker stays dead", running, PATIENCE, List.of(Claim.DEAD_BROKER)),
+                () -> day.expect("The broker is dead", running, List.of(Claim.NO_ACTIVITY)),
+                () -> day.expect("The broker stays dead", running, List.of(Claim.DEAD_BROKER)),
                 // All sessions expire meanwhile.
                 () -> Thread.sleep(Instances.SESSION_TIMEOUT.toMillis())));
 
@@ -244,7 +240,7 @@ class ScriptedDayIT {
                 .<Story>map(each -> () -> day.offsets().awaitProgress(each))
                 .toList());
         outage.end();
-        day.expect("The broker is back", all, PATIENCE, Claim.EVERYTHING);
-        day.expect("The instances have reconnected", running, PATIENCE, List.of(Claim.returnAfter(outage)));
+        day.expect("The broker is back", all, Claim.EVERYTHING);
+        day.expect("The instances have reconnected", running, List.of(Claim.returnAfter(outage)));
     }
 }

@@ -382,8 +382,8 @@ final class FaultStage implements AutoCloseable {
         }
     }
 
-    /** Waits until both producers write to the new cluster, and returns how much longer that took through the proxy. */
-    Duration awaitFailover(Producers producers) {
+    /** Waits until both producers write to the new cluster. */
+    void awaitFailover(Producers producers) {
         long start = System.nanoTime();
         Map<String, Duration> took = new ConcurrentHashMap<>();
         awaitThat("records of " + producers + " in the new cluster", () -> {
@@ -393,7 +393,6 @@ final class FaultStage implements AutoCloseable {
             return took.size() == 2;
         });
         System.out.println("Failover of " + library + " when " + fault.name + ": " + took);
-        return Objects.requireNonNull(took.get(producers.proxied)).minus(took.get(producers.direct));
     }
 
     static void awaitThat(String what, Callable<Boolean> condition) {
