@@ -52,25 +52,25 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 
 /** Starts an admin server with the API of one cluster, {@code main}, which has a memory store. */
-abstract class AbstractApiTest {
+public abstract class AbstractApiTest {
 
     static final String HOSTILE = "../<img src=x onerror=alert(1)>/\u202e\ud83d\ude00 %2F?#";
     static final ObjectMapper MAPPER = new ObjectMapper();
-    static final int MAX_DESCRIPTION_BYTES = 10_000;
+    public static final int MAX_DESCRIPTION_BYTES = 10_000;
 
-    final HostPort listen = new HostPort("127.0.0.1", FreePorts.consecutive(1));
-    final Heap heap = Heap.of(64 << 20);
-    final Throttle throttle = new Throttle();
+    public final HostPort listen = new HostPort("127.0.0.1", FreePorts.consecutive(1));
+    public final Heap heap = Heap.of(64 << 20);
+    public final Throttle throttle = new Throttle();
     final HttpClient http = HttpClient.newHttpClient();
     final MemoryTopologyStore store = new MemoryTopologyStore(HeapShare.unlimited());
-    final GroupRegistry registry = new GroupRegistry(HeapShare.unlimited(), System::nanoTime, InstantSource.system());
+    public final GroupRegistry registry = new GroupRegistry(HeapShare.unlimited(), System::nanoTime, InstantSource.system());
     final StreamsGroups streams = new StreamsGroups(HeapShare.unlimited(), System::nanoTime);
-    Optional<AdminServer> server = Optional.empty();
+    public Optional<AdminServer> server = Optional.empty();
 
     @SuppressWarnings("NullAway.Init") // set by serve
-    StubbedModel.Running model;
+    public StubbedModel.Running model;
 
-    volatile Optional<Deployment> deployment = Optional.empty();
+    public volatile Optional<Deployment> deployment = Optional.empty();
     volatile TopologyChanges allowedChanges = TopologyChanges.REJECT;
 
     @BeforeEach
@@ -79,7 +79,7 @@ abstract class AbstractApiTest {
         serve(store);
     }
 
-    StubbedModel.Running startModel(TopologyHistory history, LiveMetrics metrics) {
+    protected StubbedModel.Running startModel(TopologyHistory history, LiveMetrics metrics) {
         return new StubbedModel(registry, Clocks.wall(() -> ReportedMetrics.NOW))
                 .streams(streams)
                 .store(history, MAX_DESCRIPTION_BYTES, new TopologySummaryCache(heap.admin(), throttle))
@@ -106,12 +106,12 @@ abstract class AbstractApiTest {
         store.close();
     }
 
-    void push(String group, Uuid id, StreamsGroupTopologyDescription description) throws Exception {
+    public void push(String group, Uuid id, StreamsGroupTopologyDescription description) throws Exception {
         store.add(ANONYMOUS_PUSH, group, id, description).get();
     }
 
     /** Rejects a version, and returns its digest when the history has it. */
-    String reject(String group, StreamsGroupTopologyDescription description, String reason) {
+    public String reject(String group, StreamsGroupTopologyDescription description, String reason) {
         var rejected = new RejectedVersion(
                 DescriptionVersion.pushed(ANONYMOUS_PUSH, Uuid.ZERO_UUID, description, Instant.now()), reason);
         store.addRejected(group, rejected);
@@ -128,7 +128,7 @@ abstract class AbstractApiTest {
     }
 
     /** Lets a client that cannot push descriptions join a group. */
-    void joinWithoutDescription(String group, String topic) {
+    public void joinWithoutDescription(String group, String topic) {
         streams.learn(new TopologyVersion(group, 0, new Uuid(7, 7)));
         streams.learnPartialTopology(
                 group,
@@ -144,7 +144,7 @@ abstract class AbstractApiTest {
                 HttpResponse.BodyHandlers.ofString());
     }
 
-    JsonNode json(String path) throws Exception {
+    public JsonNode json(String path) throws Exception {
         HttpResponse<String> response = get(path);
         assertThat(response.statusCode()).as(response.body()).isEqualTo(200);
         return MAPPER.readTree(response.body());
@@ -154,13 +154,13 @@ abstract class AbstractApiTest {
         return URLEncoder.encode(name, StandardCharsets.UTF_8).replace("+", "%20");
     }
 
-    static List<String> texts(JsonNode array) {
+    public static List<String> texts(JsonNode array) {
         return StreamSupport.stream(array.spliterator(), false)
                 .map(JsonNode::textValue)
                 .toList();
     }
 
-    static String groupPath(String group) {
+    public static String groupPath(String group) {
         return "/api/v1/clusters/main/groups/" + encoded(group);
     }
 }

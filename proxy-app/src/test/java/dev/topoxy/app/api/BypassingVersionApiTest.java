@@ -32,7 +32,7 @@ class BypassingVersionApiTest extends AbstractApiTest {
     private volatile Optional<DiscoveredGroup> direct = Optional.empty();
 
     @Override
-    StubbedModel.Running startModel(TopologyHistory history, LiveMetrics metrics) {
+    protected StubbedModel.Running startModel(TopologyHistory history, LiveMetrics metrics) {
         return new StubbedModel(registry, Clocks.wall(InstantSource.system()))
                 .store(history, MAX_DESCRIPTION_BYTES, new TopologySummaryCache(heap.admin(), throttle))
                 .discovered(new DiscoveredGroups() {

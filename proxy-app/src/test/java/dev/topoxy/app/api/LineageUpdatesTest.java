@@ -42,7 +42,7 @@ class LineageUpdatesTest extends AbstractApiTest {
             HeapShare.unlimited());
 
     @Override
-    StubbedModel.Running startModel(TopologyHistory history, LiveMetrics metrics) {
+    protected StubbedModel.Running startModel(TopologyHistory history, LiveMetrics metrics) {
         return new StubbedModel(registry, Clocks.wall(() -> ReportedMetrics.NOW))
                 .store(history, MAX_DESCRIPTION_BYTES, new TopologySummaryCache(heap.admin(), throttle))
                 .metrics(metrics)

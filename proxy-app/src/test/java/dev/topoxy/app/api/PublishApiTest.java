@@ -77,7 +77,7 @@ class PublishApiTest extends AbstractApiTest {
 
     /** The timeline only has the versions of the last day, so the model needs the clock of the store. */
     @Override
-    StubbedModel.Running startModel(TopologyHistory history, LiveMetrics metrics) {
+    protected StubbedModel.Running startModel(TopologyHistory history, LiveMetrics metrics) {
         return new StubbedModel(registry, Clocks.wall(InstantSource.system()))
                 .streams(streams)
                 .store(history, MAX_DESCRIPTION_BYTES, new TopologySummaryCache(heap.admin(), throttle))

@@ -51,7 +51,7 @@ class TopicUsersApiTest extends AbstractApiTest {
     private final StubbedTopics brokers = new StubbedTopics();
 
     @Override
-    StubbedModel.Running startModel(TopologyHistory history, LiveMetrics metrics) {
+    protected StubbedModel.Running startModel(TopologyHistory history, LiveMetrics metrics) {
         return new StubbedModel(registry, Clocks.wall(InstantSource.system()))
                 .store(history, MAX_DESCRIPTION_BYTES, new TopologySummaryCache(heap.admin(), throttle))
                 .brokers(brokers)

@@ -21,7 +21,7 @@ import java.util.stream.Stream;
  */
 public record Example(String document, String language, String text, String output) {
 
-    static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
+    public static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
 
     private static final Pattern BLOCK = Pattern.compile("(?ms)^ *```(\\w*)\n(.*?)^ *```");
 
@@ -85,7 +85,7 @@ public record Example(String document, String language, String text, String outp
     }
 
     /** Returns a pattern for the documented output, in which numbers, spacing and omitted parts may differ. */
-    String outputPattern() {
+    public String outputPattern() {
         return Pattern.quote(output.strip())
                 .replaceAll("\\s+", Matcher.quoteReplacement("\\E\\s+\\Q"))
                 .replaceAll("\\d[\\d,]*", Matcher.quoteReplacement("\\E\\d[\\d,.]*\\Q"))

@@ -138,7 +138,7 @@ public enum ExampleKind {
                 .findFirst();
     }
 
-    List<Example> examples() {
+    public List<Example> examples() {
         return Example.all()
                 .filter(example -> of(example).equals(Optional.of(this)))
                 .toList();

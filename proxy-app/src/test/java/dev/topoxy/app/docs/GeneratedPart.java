@@ -21,7 +21,7 @@ public final class GeneratedPart {
     }
 
     /** Like {@link #assertMatches}, for the table below a heading. The table ends at the first empty line. */
-    static void assertTableMatches(String name, String heading, String table) throws IOException {
+    public static void assertTableMatches(String name, String heading, String table) throws IOException {
         Path document = Path.of("..", "docs", name);
         String text = Files.readString(document);
         String headingLine = "# " + heading + "\n";

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 class CommonTopicChangesIT extends TopicChangeTrials {
 
     @Override
-    ClusterSpec brokers() {
+    protected ClusterSpec brokers() {
         return ClusterSpec.of(KafkaArtifacts.V4_3);
     }
 

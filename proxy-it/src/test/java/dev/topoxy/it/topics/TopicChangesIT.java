@@ -29,7 +29,7 @@ class TopicChangesIT extends TopicChangeTrials {
 
     /** A broker that creates missing topics would hide the deletion of an output. */
     @Override
-    ClusterSpec brokers() {
+    protected ClusterSpec brokers() {
         return ClusterSpec.of(KafkaArtifacts.V4_3)
                 .withProperty("auto.create.topics.enable", "false")
                 .withProperty("log.index.size.max.bytes", "4096");

@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
  * @param withControl whether the same normal clients also use a second proxy, which is not attacked. They share the
  *     machine and the broker with the others, so the difference in latency is caused by the attacked proxy.
  */
-record Siege(
+public record Siege(
         KafkaCluster cluster,
         String name,
         Map<String, String> environment,
@@ -56,7 +56,7 @@ record Siege(
     private static final String LARGE_TOPIC = "large";
 
     /** Starts a broker with enough heap for all groups of the attacks, and a short session for members that vanish. */
-    static KafkaCluster startCluster() {
+    public static KafkaCluster startCluster() {
         KafkaCluster cluster = KafkaCluster.start(ClusterSpec.of(KafkaArtifacts.V4_3)
                 .withJvmArgs(ChildJvm.shortLived("-Xmx1g"))
                 .withProperty("group.streams.min.session.timeout.ms", "15000")
@@ -74,22 +74,22 @@ record Siege(
     }
 
     /** Returns the names of the proxy's heap shares. */
-    static List<String> shares() {
+    public static List<String> shares() {
         return Heap.of(0).shares().stream().map(HeapShare::name).toList();
     }
 
     /** Returns the value of a metric for one heap share. */
-    static double ofShare(Scrape metrics, String metric, String share) {
+    public static double ofShare(Scrape metrics, String metric, String share) {
         return metrics.sum(metric, "owner=\"" + share + "\"");
     }
 
     /** Runs each attack at least once, and repeats them for the given duration. */
-    List<Slowdown> run(List<Attack> attacks, Duration duration) throws Exception {
+    public List<Slowdown> run(List<Attack> attacks, Duration duration) throws Exception {
         return run(target -> AttackerProcess.run(target, attacks, duration, freshLog(name + "-attackers")));
     }
 
     /** Runs an attack, and returns its effect on each kind of normal client. */
-    List<Slowdown> run(ThrowingConsumer<Target> attack) throws Exception {
+    public List<Slowdown> run(ThrowingConsumer<Target> attack) throws Exception {
         String admin = "127.0.0.1:" + FreePorts.one();
         String controlName = name + "-control";
         String controlAdmin = "127.0.0.1:" + FreePorts.one();

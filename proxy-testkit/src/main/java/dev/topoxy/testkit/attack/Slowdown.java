@@ -8,10 +8,10 @@ import java.util.Locale;
  * @param quiet its latencies before and after the attacks
  * @param attacked its latencies during the attacks
  */
-record Slowdown(String client, Latencies quiet, Latencies attacked) {
+public record Slowdown(String client, Latencies quiet, Latencies attacked) {
 
     /** Returns whether the median and the 99th percentile are both known and grew by at most this factor. */
-    boolean isWithin(double factor) {
+    public boolean isWithin(double factor) {
         return attacked.medianMs() <= factor * quiet.medianMs() && attacked.p99Ms() <= factor * quiet.p99Ms();
     }
 

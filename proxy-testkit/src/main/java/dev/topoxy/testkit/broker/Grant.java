@@ -18,21 +18,21 @@ import org.awaitility.Awaitility;
  *
  * @param everyone whether the ACL applies to all users
  */
-record Grant(ResourcePattern on, AclOperation operation, AclPermissionType permission, boolean everyone) {
+public record Grant(ResourcePattern on, AclOperation operation, AclPermissionType permission, boolean everyone) {
 
-    static Grant onGroup(AclOperation operation, String group) {
+    public static Grant onGroup(AclOperation operation, String group) {
         return allow(ResourceType.GROUP, PatternType.LITERAL, group, operation);
     }
 
-    static Grant onGroups(AclOperation operation, String prefix) {
+    public static Grant onGroups(AclOperation operation, String prefix) {
         return allow(ResourceType.GROUP, PatternType.PREFIXED, prefix, operation);
     }
 
-    static Grant onTopic(AclOperation operation, String topic) {
+    public static Grant onTopic(AclOperation operation, String topic) {
         return allow(ResourceType.TOPIC, PatternType.LITERAL, topic, operation);
     }
 
-    static Grant onTopics(AclOperation operation, String prefix) {
+    public static Grant onTopics(AclOperation operation, String prefix) {
         return allow(ResourceType.TOPIC, PatternType.PREFIXED, prefix, operation);
     }
 
@@ -40,11 +40,11 @@ record Grant(ResourcePattern on, AclOperation operation, AclPermissionType permi
         return new Grant(new ResourcePattern(type, name, pattern), operation, AclPermissionType.ALLOW, false);
     }
 
-    Grant denied() {
+    public Grant denied() {
         return new Grant(on, operation, AclPermissionType.DENY, everyone);
     }
 
-    Grant forEveryone() {
+    public Grant forEveryone() {
         return new Grant(on, operation, permission, true);
     }
 
@@ -54,7 +54,7 @@ record Grant(ResourcePattern on, AclOperation operation, AclPermissionType permi
     }
 
     /** Creates ACLs and waits until the brokers apply them. */
-    static void createAcls(Admin admin, String user, List<Grant> grants) throws Exception {
+    public static void createAcls(Admin admin, String user, List<Grant> grants) throws Exception {
         List<AclBinding> bindings = grants.stream().map(grant -> grant.to(user)).toList();
         admin.createAcls(bindings).all().get(30, TimeUnit.SECONDS);
         for (AclBinding binding : bindings) {

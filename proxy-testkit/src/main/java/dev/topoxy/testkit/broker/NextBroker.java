@@ -29,7 +29,7 @@ import org.apache.kafka.common.requests.ResponseHeader;
  *       A release raises the member's epoch, so this class lists all tasks that it has had in its current epoch.
  * </ul>
  */
-final class NextBroker {
+public final class NextBroker {
 
     private record MemberEpoch(String memberId, int epoch) {}
 
@@ -37,7 +37,7 @@ final class NextBroker {
     private final Map<String, StreamsGroupHeartbeatResponseData> latestAssignments = new HashMap<>();
 
     /** Returns the frame that replaces the response to a heartbeat or to a description of streams groups. */
-    synchronized ByteBuffer change(RequestHeader request, ByteBuffer frame) {
+    public synchronized ByteBuffer change(RequestHeader request, ByteBuffer frame) {
         ApiMessage response = AbstractResponse.parseResponse(frame, request).data();
         if (response instanceof StreamsGroupHeartbeatResponseData heartbeat) {
             replaceError(heartbeat);

@@ -46,14 +46,14 @@ public final class SharedBrokers {
     }
 
     /** Stops all but the usual and the most recently used clusters. Must not be called while a test class runs. */
-    static synchronized void stopLeastRecentlyUsed() {
+    public static synchronized void stopLeastRecentlyUsed() {
         if (RUNNING.containsKey(USUAL)) {
             RUNNING.put(USUAL, RUNNING.remove(USUAL));
         }
         stopAllBut(MAX_IDLE_BROKERS);
     }
 
-    static void stopAll() {
+    public static void stopAll() {
         stopAllBut(0);
     }
 

@@ -8,7 +8,7 @@ import java.util.Optional;
 import javax.net.ssl.SSLContext;
 
 /** Connections that send one request and are idle afterwards. */
-final class IdleConnections implements AutoCloseable {
+public final class IdleConnections implements AutoCloseable {
 
     private static final int API_VERSIONS = 3;
 
@@ -21,7 +21,7 @@ final class IdleConnections implements AutoCloseable {
      *
      * @param tls TLS context, if the connections use TLS
      */
-    static IdleConnections open(String bootstrap, int count, Optional<SSLContext> tls) throws IOException {
+    public static IdleConnections open(String bootstrap, int count, Optional<SSLContext> tls) throws IOException {
         IdleConnections connections = new IdleConnections();
         try {
             for (int i = 0; i < count; i++) {
@@ -45,14 +45,14 @@ final class IdleConnections implements AutoCloseable {
     }
 
     /** Checks that the connections are still open. Otherwise, the measurement would be wrong. */
-    void checkAlive() throws IOException {
+    public void checkAlive() throws IOException {
         for (RawClient client : clients) {
             client.apiVersions(API_VERSIONS);
         }
     }
 
     /** Waits until the proxy has closed each connection, and closes the sockets. */
-    void awaitEnd() throws IOException {
+    public void awaitEnd() throws IOException {
         for (RawClient client : clients) {
             if (!client.isClosedByPeer()) {
                 throw new IllegalStateException("A connection is still open");

@@ -96,7 +96,7 @@ public final class NumberedReader implements AutoCloseable {
     }
 
     /** Reads values of any type; see {@link #read(String, String, int)}. */
-    static <T> List<T> read(String bootstrap, String topic, int partition, Deserializer<T> values) {
+    public static <T> List<T> read(String bootstrap, String topic, int partition, Deserializer<T> values) {
         TopicPartition source = new TopicPartition(topic, partition);
         List<T> numbers = new ArrayList<>();
         try (KafkaConsumer<byte[], T> consumer =

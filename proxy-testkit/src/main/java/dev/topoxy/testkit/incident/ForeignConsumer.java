@@ -22,14 +22,14 @@ import java.util.stream.Stream;
  * src/main/clients}. Their arguments are the brokers, the group, the topics with commas between them, and the library's
  * settings as JSON. Thread-safe.
  */
-final class ForeignConsumer {
+public final class ForeignConsumer {
 
     /** The value of a record at which the handler of kafkajs throws. */
     static final String POISON = "poison";
 
     private static final Path PROGRAMS = Workspace.kitFile("clients");
 
-    enum Library {
+    public enum Library {
         LIBRDKAFKA,
         KAFKA_PYTHON,
         KAFKAJS,
@@ -55,7 +55,7 @@ final class ForeignConsumer {
     }
 
     /** Starts an instance of the scene's application, with the scene's settings. It ends with the scene. */
-    static ForeignConsumer start(Scene scene, int instance, Library library, String... topics) throws IOException {
+    public static ForeignConsumer start(Scene scene, int instance, Library library, String... topics) throws IOException {
         List<String> command = new ArrayList<>(program(library));
         command.addAll(List.of(
                 scene.tap(instance).bootstrap(),
@@ -120,7 +120,7 @@ final class ForeignConsumer {
         }
     }
 
-    synchronized void kill() {
+    public synchronized void kill() {
         process.kill9();
     }
 }

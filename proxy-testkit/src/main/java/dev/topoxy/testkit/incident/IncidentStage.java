@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
 /** The cluster and the proxies that all scenes of a run share. Thread-safe. */
-final class IncidentStage extends TestEnvironment {
+public final class IncidentStage extends TestEnvironment {
 
     /** Static, because SLF4J returns a substitute to a second stage while the first one is initializing it. */
     private static final Logger CLIENT_LOG = (Logger) LoggerFactory.getLogger("org.apache.kafka");
@@ -39,10 +39,10 @@ final class IncidentStage extends TestEnvironment {
     private static final @Nullable Level CLIENT_LOG_LEVEL = CLIENT_LOG.getLevel();
 
     /** Writes the input of all applications, directly. */
-    final KafkaProducer<String, String> producer;
+    public final KafkaProducer<String, String> producer;
 
     /** Has the logs of the proxies, and what they have shown of each application. */
-    final Path directory;
+    public final Path directory;
 
     /** Present while the scenes are recorded. */
     private Optional<TruthPoller> poller = Optional.empty();
@@ -62,7 +62,7 @@ final class IncidentStage extends TestEnvironment {
      *
      * @param proxyEnvironment variables for the proxy of {@link Route#PROXY}
      */
-    IncidentStage(ClusterSpec spec, Map<String, String> proxyEnvironment, Path directory) {
+    public IncidentStage(ClusterSpec spec, Map<String, String> proxyEnvironment, Path directory) {
         super(KafkaCluster.start(spec.withProperty("auto.create.topics.enable", "false")));
         this.directory = directory;
         this.proxyEnvironment = proxyEnvironment;
@@ -90,12 +90,12 @@ final class IncidentStage extends TestEnvironment {
     }
 
     /** Records the scenes that are created from now on, instead of checking what the proxies say. */
-    synchronized void startRecording() {
+    public synchronized void startRecording() {
         poller = Optional.of(new TruthPoller(cluster));
     }
 
     /** Makes the second sidecar run another release. Call it before the sidecars start. */
-    synchronized void mixWith(Path distribution) {
+    public synchronized void mixWith(Path distribution) {
         otherRelease = Optional.of(distribution);
     }
 
@@ -109,7 +109,7 @@ final class IncidentStage extends TestEnvironment {
         return KafkaClients.producer(cluster.bootstrap(KafkaBroker.INTERNAL), settings);
     }
 
-    synchronized List<Proxy> proxies(Route route) {
+    public synchronized List<Proxy> proxies(Route route) {
         return routes.computeIfAbsent(route, first -> switch (route) {
             case PROXY -> {
                 String listener = links.isEmpty() ? KafkaBroker.INTERNAL : KafkaBroker.LINKED;
@@ -133,7 +133,7 @@ final class IncidentStage extends TestEnvironment {
     }
 
     /** Starts another sidecar. */
-    Proxy sidecar(String name) {
+    public Proxy sidecar(String name) {
         return start(name, newFleetMember(Mode.SIDECAR));
     }
 

@@ -101,7 +101,7 @@ public final class IncidentSuite {
     }
 
     /** Like {@link #play}, but replaces the recordings of the incidents instead of checking the proxy. */
-    static List<Outcome> record(Pattern names, Path directory) throws InterruptedException, ExecutionException {
+    public static List<Outcome> record(Pattern names, Path directory) throws InterruptedException, ExecutionException {
         return new IncidentSuite(directory, true).run(names);
     }
 

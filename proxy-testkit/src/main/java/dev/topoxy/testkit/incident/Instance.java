@@ -14,13 +14,13 @@ import org.apache.kafka.streams.errors.StreamsUncaughtExceptionHandler.StreamThr
 import org.jspecify.annotations.Nullable;
 
 /** One instance of a Streams application, with what its platform does after a failure. Thread-safe. */
-final class Instance {
+public final class Instance {
 
     private static final Duration FIRST_BACKOFF = Duration.ofSeconds(2);
     private static final int MAX_BACKOFF_STEPS = 5;
 
     /** What happens after an exception in a stream thread. */
-    enum OnFailure {
+    public enum OnFailure {
         STAY_DOWN,
         RESTART,
         REPLACE_THREAD
@@ -49,7 +49,7 @@ final class Instance {
     }
 
     /** Starts the instance, after stopping it if necessary. */
-    synchronized void start() {
+    public synchronized void start() {
         stop();
         tap.mend();
         StreamsInstance next = new StreamsInstance(topology.get(), settings, this::handle);
@@ -95,18 +95,18 @@ final class Instance {
         assertThat(requireNonNull(running).streams().addStreamThread()).isPresent();
     }
 
-    KafkaStreams.State state() {
+    public KafkaStreams.State state() {
         StreamsInstance current = running;
         return current == null ? KafkaStreams.State.NOT_RUNNING : current.streams().state();
     }
 
     /** Ends the instance like {@code kill -9}: its connections close, and it sends nothing more. */
-    synchronized void kill() {
+    public synchronized void kill() {
         tap.cut();
         stop();
     }
 
-    synchronized void stop() {
+    public synchronized void stop() {
         StreamsInstance current = running;
         running = null;
         if (current != null) {

@@ -16,7 +16,7 @@ import java.util.function.Consumer;
 import org.awaitility.Awaitility;
 
 /** Checks the expectations of a script against the API of a running proxy. */
-final class LiveWatch extends Watch {
+public final class LiveWatch extends Watch {
 
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(2);
     private static final Set<String> ALARMS = Set.of("critical", "warning");
@@ -42,12 +42,12 @@ final class LiveWatch extends Watch {
     }
 
     @Override
-    void awaitHealthy() {
+    public void awaitHealthy() {
         await(Scene.PATIENCE, LiveWatch::assertHealthy);
     }
 
     @Override
-    void expect(String kind, String... words) {
+    public void expect(String kind, String... words) {
         problem = await(Scene.PATIENCE, details -> assertLeading(details, kind, words))
                 .at("/problems/0");
         assertThat(Instant.parse(problem.path("since").asText()))
@@ -151,7 +151,7 @@ final class LiveWatch extends Watch {
         return timeToEnd;
     }
 
-    static boolean isAlarm(JsonNode details) {
+    public static boolean isAlarm(JsonNode details) {
         return ALARMS.contains(details.path("status").asText());
     }
 

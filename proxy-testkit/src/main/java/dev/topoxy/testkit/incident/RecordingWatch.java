@@ -62,13 +62,13 @@ final class RecordingWatch extends Watch {
     }
 
     @Override
-    void awaitHealthy() {
+    public void awaitHealthy() {
         expectQuiet(Duration.ZERO);
         marks.add(new Mark.Healthy(quietUntil - MARGIN.toMillis(), quietUntil));
     }
 
     @Override
-    void expect(String kind, String... words) {
+    public void expect(String kind, String... words) {
         hold(HOLD, true, kind, words);
     }
 
@@ -200,13 +200,13 @@ final class RecordingWatch extends Watch {
     }
 
     @Override
-    void note(String event) {
+    public void note(String event) {
         super.note(event);
         marks.add(new Mark.Note(recorder.now(), event));
     }
 
     @Override
-    void finish() throws Exception {
+    public void finish() throws Exception {
         passUntil(earliestEnd);
         poller.remove(recorder);
         long length = recorder.now();

@@ -50,30 +50,30 @@ import org.awaitility.Awaitility;
  * One application on an {@link IncidentStage}, with its topics and its input. The script of an incident acts on it. The name of each
  * of its topics ends with a dot and the application's name, or starts with that name and a hyphen.
  */
-final class Scene implements AutoCloseable {
+public final class Scene implements AutoCloseable {
 
-    static final String USER = "alice";
-    static final String PASSWORD = "alice-secret";
+    public static final String USER = "alice";
+    public static final String PASSWORD = "alice-secret";
 
     /** Only for a step that never succeeds. */
-    static final Duration PATIENCE = Duration.ofMinutes(4);
+    public static final Duration PATIENCE = Duration.ofMinutes(4);
 
     /** Time for which a proxy may restart, or be too busy to answer. */
     private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(60);
 
     final IncidentStage stage;
-    final Setup setup;
-    final String name;
-    final String input;
-    final String output;
-    final String changelog;
-    final Watch watch;
+    public final Setup setup;
+    public final String name;
+    public final String input;
+    public final String output;
+    public final String changelog;
+    public final Watch watch;
 
     /** Settings of the instances that start from now on. */
-    final Map<String, Object> settings = new HashMap<>();
+    public final Map<String, Object> settings = new HashMap<>();
 
-    final List<Instance> instances = new ArrayList<>();
-    OnFailure onFailure = OnFailure.STAY_DOWN;
+    public final List<Instance> instances = new ArrayList<>();
+    public OnFailure onFailure = OnFailure.STAY_DOWN;
 
     private final int partitions;
     private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
@@ -83,7 +83,7 @@ final class Scene implements AutoCloseable {
     private final Optional<Recorder> recorder;
     private List<Proxy> proxies;
 
-    Scene(IncidentStage stage, String name, Setup setup) throws IOException {
+    public Scene(IncidentStage stage, String name, Setup setup) throws IOException {
         this(stage, name, setup, Incident.SOON);
     }
 
@@ -112,7 +112,7 @@ final class Scene implements AutoCloseable {
     }
 
     /** Lets the time pass that a step of the story takes, such as the processing of a slow record. */
-    static void take(Duration time) {
+    public static void take(Duration time) {
         try {
             Thread.sleep(time.toMillis());
         } catch (InterruptedException e) {
@@ -121,7 +121,7 @@ final class Scene implements AutoCloseable {
     }
 
     /** Sends the clients that start from now on through a proxy of their own. */
-    void use(Proxy proxy) {
+    public void use(Proxy proxy) {
         proxies = List.of(proxy);
     }
 
@@ -136,7 +136,7 @@ final class Scene implements AutoCloseable {
     }
 
     /** Notes that a proxy, which may serve instances of this application, has restarted since a time. */
-    void restarted(Proxy proxy, Instant since) {
+    public void restarted(Proxy proxy, Instant since) {
         List<Integer> served = taps.keySet().stream()
                 .filter(instance -> proxyOf(instance).equals(proxy))
                 .sorted()
@@ -146,13 +146,13 @@ final class Scene implements AutoCloseable {
         }
     }
 
-    void createTopic(String topic, int count, Map<String, String> config) {
+    public void createTopic(String topic, int count, Map<String, String> config) {
         short replicas = (short) stage.cluster.spec().replicationFactor();
         NewTopics.create(stage.admin, List.of(new NewTopic(topic, count, replicas).configs(config)));
     }
 
     /** Denies the user an operation on all resources with a prefix. Returns the ACL. */
-    AclBinding deny(AclOperation operation, ResourceType type, String prefix) throws Exception {
+    public AclBinding deny(AclOperation operation, ResourceType type, String prefix) throws Exception {
         AclBinding acl = new AclBinding(
                 new ResourcePattern(type, prefix, PatternType.PREFIXED),
                 new AccessControlEntry("User:" + USER, "*", operation, AclPermissionType.DENY));
@@ -173,16 +173,16 @@ final class Scene implements AutoCloseable {
     }
 
     /** Repeats an action until the end of the scene, or until the result is cancelled. */
-    ScheduledFuture<?> every(Duration interval, Runnable action) {
+    public ScheduledFuture<?> every(Duration interval, Runnable action) {
         return timer.scheduleWithFixedDelay(action, 0, interval.toMillis(), TimeUnit.MILLISECONDS);
     }
 
     /** Spreads records over the partitions of the input until the end of the scene. */
-    void feed(int perSecond) {
+    public void feed(int perSecond) {
         var unused = every(Duration.ofSeconds(1), () -> burst(perSecond));
     }
 
-    void burst(int records) {
+    public void burst(int records) {
         for (int i = 0; i < records; i++) {
             int partition = i % partitions;
             var unused = stage.producer.send(new ProducerRecord<>(input, partition, "key-" + partition, "ordinary"));
@@ -190,7 +190,7 @@ final class Scene implements AutoCloseable {
     }
 
     /** Writes a record to partition 0 of the input, and returns its offset. */
-    long send(String value) throws InterruptedException, ExecutionException {
+    public long send(String value) throws InterruptedException, ExecutionException {
         return stage.producer
                 .send(new ProducerRecord<>(input, 0, "key-0", value))
                 .get()
@@ -198,12 +198,12 @@ final class Scene implements AutoCloseable {
     }
 
     /** Returns the committed offset in partition 0 of the input, or -1. */
-    long committed() throws InterruptedException, ExecutionException {
+    public long committed() throws InterruptedException, ExecutionException {
         return KafkaClients.committedOffsets(stage.admin, name).getOrDefault(new TopicPartition(input, 0), -1L);
     }
 
     /** Waits until the application has committed a record that is written now. */
-    void awaitProgress() throws InterruptedException, ExecutionException {
+    public void awaitProgress() throws InterruptedException, ExecutionException {
         long offset = send("ordinary");
         Awaitility.await("a commit of " + name)
                 .atMost(PATIENCE)
@@ -213,18 +213,18 @@ final class Scene implements AutoCloseable {
     }
 
     /** Returns a topology that shows each value to a processor, and copies it to the output. */
-    Consumer<StreamsBuilder> copying(Consumer<String> processor) {
+    public Consumer<StreamsBuilder> copying(Consumer<String> processor) {
         return builder -> builder.<String, String>stream(input)
                 .peek((key, value) -> processor.accept(value))
                 .to(output);
     }
 
-    Consumer<StreamsBuilder> copying() {
+    public Consumer<StreamsBuilder> copying() {
         return copying(value -> {});
     }
 
     /** Returns a topology with a state store, which grows to 1.1 MB with the value "large". */
-    Consumer<StreamsBuilder> aggregating() {
+    public Consumer<StreamsBuilder> aggregating() {
         return builder -> builder.<String, String>stream(input)
                 .groupByKey()
                 .reduce(
@@ -236,7 +236,7 @@ final class Scene implements AutoCloseable {
     }
 
     /** Starts all instances. */
-    void start(Consumer<StreamsBuilder> topology) {
+    public void start(Consumer<StreamsBuilder> topology) {
         for (int i = 0; i < setup.instances(); i++) {
             add(topology);
         }
@@ -257,7 +257,7 @@ final class Scene implements AutoCloseable {
         watch.awaitHealthy();
     }
 
-    void awaitRunning() {
+    public void awaitRunning() {
         Awaitility.await(name + " to run")
                 .atMost(PATIENCE)
                 .pollInterval(Duration.ofMillis(500))
@@ -265,14 +265,14 @@ final class Scene implements AutoCloseable {
     }
 
     /** Starts one more instance. */
-    Instance add(Consumer<StreamsBuilder> topology) {
+    public Instance add(Consumer<StreamsBuilder> topology) {
         Instance instance = prepare(topology);
         instance.start();
         return instance;
     }
 
     /** Returns one more instance, which has not been started. */
-    Instance prepare(Consumer<StreamsBuilder> topology) {
+    public Instance prepare(Consumer<StreamsBuilder> topology) {
         Properties all = clientSettings(instances.size());
         all.put("application.id", name);
         all.put("group.protocol", setup.protocol());
@@ -302,7 +302,7 @@ final class Scene implements AutoCloseable {
     }
 
     /** Returns a plain consumer that has subscribed to the input. */
-    KafkaConsumer<String, String> consumer() {
+    public KafkaConsumer<String, String> consumer() {
         Properties all = clientSettings();
         all.put("group.id", name);
         all.put("group.protocol", setup.protocol());
@@ -315,7 +315,7 @@ final class Scene implements AutoCloseable {
     }
 
     /** Returns the settings with which a client of the first instance reaches the brokers. */
-    Properties clientSettings() {
+    public Properties clientSettings() {
         return clientSettings(0);
     }
 
@@ -329,7 +329,7 @@ final class Scene implements AutoCloseable {
     }
 
     /** Runs a program without Kafka Streams, and starts it again after each failure. The end of the scene interrupts it. */
-    void keepRunning(Runnable program) {
+    public void keepRunning(Runnable program) {
         Thread thread = new Thread(
                 () -> {
                     while (!timer.isShutdown()) {
@@ -348,11 +348,11 @@ final class Scene implements AutoCloseable {
         atEnd(thread::interrupt);
     }
 
-    void stop() {
+    public void stop() {
         instances.forEach(Instance::stop);
     }
 
-    void restart() {
+    public void restart() {
         instances.forEach(Instance::start);
     }
 

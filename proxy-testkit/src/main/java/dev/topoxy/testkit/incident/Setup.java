@@ -7,15 +7,15 @@ import java.util.Locale;
  *
  * @param ownBrokers the size of its own cluster; 0 if it shares a broker with other incidents
  */
-record Setup(String protocol, boolean isExactlyOnce, int instances, Route route, int ownBrokers) {
+public record Setup(String protocol, boolean isExactlyOnce, int instances, Route route, int ownBrokers) {
 
-    static final Setup STREAMS = new Setup("streams", false, 1, Route.PROXY, 0);
-    static final Setup CLASSIC = new Setup("classic", false, 1, Route.PROXY, 0);
-    static final Setup SHARE = new Setup("share", false, 1, Route.PROXY, 0);
+    public static final Setup STREAMS = new Setup("streams", false, 1, Route.PROXY, 0);
+    public static final Setup CLASSIC = new Setup("classic", false, 1, Route.PROXY, 0);
+    public static final Setup SHARE = new Setup("share", false, 1, Route.PROXY, 0);
     static final Setup CONSUMER = new Setup("consumer", false, 1, Route.PROXY, 0);
 
     /** The way from the instances to the brokers. */
-    enum Route {
+    public enum Route {
         /** One proxy with default settings, which can ask the brokers itself. */
         PROXY,
         /** Like {@link #PROXY}, but it also requests the metrics of stream threads. */
@@ -26,15 +26,15 @@ record Setup(String protocol, boolean isExactlyOnce, int instances, Route route,
         SIDECARS
     }
 
-    Setup exactlyOnce() {
+    public Setup exactlyOnce() {
         return new Setup(protocol, true, instances, route, ownBrokers);
     }
 
-    Setup times(int count) {
+    public Setup times(int count) {
         return new Setup(protocol, isExactlyOnce, count, route, ownBrokers);
     }
 
-    Setup secured() {
+    public Setup secured() {
         return new Setup(protocol, isExactlyOnce, instances, Route.SECURED, ownBrokers);
     }
 
@@ -42,7 +42,7 @@ record Setup(String protocol, boolean isExactlyOnce, int instances, Route route,
         return new Setup(protocol, isExactlyOnce, instances, Route.MEASURED, ownBrokers);
     }
 
-    Setup sidecars() {
+    public Setup sidecars() {
         return new Setup(protocol, isExactlyOnce, instances, Route.SIDECARS, ownBrokers);
     }
 

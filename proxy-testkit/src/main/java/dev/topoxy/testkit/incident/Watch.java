@@ -23,7 +23,7 @@ import java.util.stream.Collectors;
  * What a script expects Topoxy to say about one application, and a journal of what happened. {@link LiveWatch} checks the
  * expectations against a running proxy. {@link RecordingWatch} writes them down for replays.
  */
-abstract class Watch {
+public abstract class Watch {
 
     /** Problems end within this time after the application has recovered. */
     static final Duration END_BOUND = Duration.ofMinutes(2);
@@ -46,10 +46,10 @@ abstract class Watch {
     }
 
     /** Expects that the application, which has worked for a while, is healthy now. */
-    abstract void awaitHealthy();
+    public abstract void awaitHealthy();
 
     /** Expects the only cause: the leading problem, of which all others are effects. The fault stays in place. */
-    abstract void expect(String kind, String... words);
+    public abstract void expect(String kind, String... words);
 
     /** Like {@link #expect}, and the problem still leads when its effects have appeared. */
     abstract void expectLasting(String kind, String... words);
@@ -114,7 +114,7 @@ abstract class Watch {
     }
 
     /** Ends a script that has succeeded. */
-    void finish() throws Exception {}
+    public void finish() throws Exception {}
 
     void lookAt(ProxyApi other) {
         proxy = other;
@@ -155,7 +155,7 @@ abstract class Watch {
     }
 
     /** Notes a step of the story. */
-    void note(String event) {
+    public void note(String event) {
         log(event);
     }
 
@@ -164,7 +164,7 @@ abstract class Watch {
     }
 
     /** Returns the details of the application, or a missing node if the proxy does not answer. */
-    JsonNode look() {
+    public JsonNode look() {
         JsonNode details = proxy.details(application);
         if (!outline(details).equals(outline(last))) {
             log(outline(details)

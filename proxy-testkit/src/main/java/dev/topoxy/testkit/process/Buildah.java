@@ -77,19 +77,19 @@ public final class Buildah {
     }
 
     /** Creates the container that {@link #command} runs. */
-    void createContainer() throws IOException {
+    public void createContainer() throws IOException {
         run("create", "buildah from -q --name topoxy 'docker-archive:%s'".formatted(savedImage()));
     }
 
     /** Returns a shell command that runs the image's entry point as the image's user, with these options of Buildah. */
-    String command(String options) throws IOException {
+    public String command(String options) throws IOException {
         String entryPoint = run(
                 "entry-point", "buildah inspect --format '{{range .Docker.Config.Entrypoint}} {{.}}{{end}}' topoxy");
         return "buildah run " + options + " topoxy" + entryPoint.stripTrailing();
     }
 
     /** Returns the variables that {@link #command} needs. */
-    Map<String, String> environment() {
+    public Map<String, String> environment() {
         return Map.of(
                 "BUILDER",
                 "buildah",

@@ -229,7 +229,7 @@ public final class ChildJvm implements AutoCloseable {
      * Returns the CPU time and the output of a JVM that is too slow, and makes it write its threads to the log. They show
      * whether it hangs or the machine is overloaded.
      */
-    String diagnose() {
+    public String diagnose() {
         String state = "It has used %s of CPU time, and the load average is %.1f. See its threads in %s%n%s"
                 .formatted(
                         process.info().totalCpuDuration().map(Object::toString).orElse("an unknown amount"),

@@ -14,7 +14,7 @@ import java.util.Map;
  * <p>Linux counts nanoseconds for each living thread, but only ticks of 10 ms for the whole process. The ticks are used
  * if they show that the threads lack time, because some have ended. At most 40 ms of such threads go unnoticed.
  */
-final class CpuClock {
+public final class CpuClock {
 
     /** The kernel constant {@code USER_HZ}, which is 100 on all platforms that Java supports. */
     private static final double TICKS_PER_SECOND = 100;
@@ -32,7 +32,7 @@ final class CpuClock {
         this.ticksBefore = ticks();
     }
 
-    double seconds() {
+    public double seconds() {
         long ticks = ticks() - ticksBefore;
         long nanos = nanosByThread().entrySet().stream()
                 .mapToLong(thread -> thread.getValue() - nanosBefore.getOrDefault(thread.getKey(), 0L))

@@ -41,7 +41,7 @@ public final class OpenSockets {
         return tcp(inodes(ProcessHandle.current().pid()));
     }
 
-    static long count(long pid) throws IOException {
+    public static long count(long pid) throws IOException {
         return inodes(pid).size();
     }
 

@@ -9,29 +9,29 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** Process statistics from {@code /proc} and {@code jcmd}. */
-record ProcessStats(long pid) {
+public record ProcessStats(long pid) {
 
     private static final Pattern TOTAL = Pattern.compile("(?m)^Total +\\d+ +(\\d+)$");
 
-    CpuClock startCpuClock() {
+    public CpuClock startCpuClock() {
         return new CpuClock(pid);
     }
 
-    double rssMebibytes() {
+    public double rssMebibytes() {
         return status("VmRSS");
     }
 
     /** Returns the resident memory without unchanged pages of files, which processes share. */
-    double privateMebibytes() {
+    public double privateMebibytes() {
         return status("RssAnon");
     }
 
-    double peakRssMebibytes() {
+    public double peakRssMebibytes() {
         return status("VmHWM");
     }
 
     /** Returns the heap that a JVM uses after a garbage collection. */
-    double heapMebibytes() {
+    public double heapMebibytes() {
         Matcher total = TOTAL.matcher(jcmd("GC.class_histogram"));
         if (!total.find()) {
             throw new IllegalStateException("jcmd printed no histogram for process " + pid);

@@ -18,9 +18,9 @@ import java.util.Map;
 import org.awaitility.core.ConditionTimeoutException;
 
 /** Runs commands with bash in a directory that is also the home directory. Closing it stops all commands. */
-final class Shell implements AutoCloseable {
+public final class Shell implements AutoCloseable {
 
-    static final Duration TIMEOUT = Duration.ofMinutes(2);
+    public static final Duration TIMEOUT = Duration.ofMinutes(2);
 
     private final Path directory;
     private final Duration timeout;
@@ -29,11 +29,11 @@ final class Shell implements AutoCloseable {
     private final Map<String, String> placeholders = new LinkedHashMap<>();
     private final List<ChildJvm> started = new ArrayList<>();
 
-    Shell(Path directory) {
+    public Shell(Path directory) {
         this(directory, TIMEOUT);
     }
 
-    Shell(Path directory, Duration timeout) {
+    public Shell(Path directory, Duration timeout) {
         this.directory = directory;
         this.timeout = timeout;
         String java = System.getProperty("java.home");
@@ -43,25 +43,25 @@ final class Shell implements AutoCloseable {
         environment.put("no_proxy", "*");
     }
 
-    void export(String variable, String value) {
+    public void export(String variable, String value) {
         environment.put(variable, value);
     }
 
     /** Starts all later commands through a program that takes a command line, like {@code env}. */
-    void launchWith(Path program) {
+    public void launchWith(Path program) {
         launcher.add(program.toString());
     }
 
-    Path home() {
+    public Path home() {
         return directory;
     }
 
     /** Replaces a placeholder of the documentation in all later commands and files. */
-    void replace(String placeholder, String value) {
+    public void replace(String placeholder, String value) {
         placeholders.put(placeholder, value);
     }
 
-    String resolve(String text) {
+    public String resolve(String text) {
         String resolved = text;
         for (Map.Entry<String, String> placeholder : placeholders.entrySet()) {
             resolved = resolved.replace(placeholder.getKey(), placeholder.getValue());
@@ -69,14 +69,14 @@ final class Shell implements AutoCloseable {
         return resolved;
     }
 
-    void write(String name, String text) throws IOException {
+    public void write(String name, String text) throws IOException {
         Path file = directory.resolve(name);
         Files.createDirectories(file.resolve("..").normalize());
         Files.writeString(file, resolve(text));
     }
 
     /** Skips the test if a program is missing. */
-    void assumeInstalled(String... programs) {
+    public void assumeInstalled(String... programs) {
         for (String program : programs) {
             if (start("command -v " + program).exitCode(timeout.toSeconds()) != 0) {
                 skip(program + " is not installed");
@@ -85,20 +85,20 @@ final class Shell implements AutoCloseable {
     }
 
     /** Skips the test and prints the reason, which Maven would only write to its reports. */
-    static void skip(String reason) {
+    public static void skip(String reason) {
         System.out.println("Skipped examples of the documentation: " + reason);
         abort(reason);
     }
 
     /** Runs a command that must succeed, and returns its output. */
-    String run(String command) {
+    public String run(String command) {
         ChildJvm process = start(command);
         assertThat(process.exitCode(timeout.toSeconds())).as(process::logTail).isZero();
         return output(process);
     }
 
     /** Repeats a command until it succeeds and its output contains a pattern. */
-    void expect(String command, String pattern) {
+    public void expect(String command, String pattern) {
         await().atMost(timeout)
                 .pollDelay(Duration.ZERO)
                 .pollInterval(Duration.ofSeconds(1))
@@ -107,7 +107,7 @@ final class Shell implements AutoCloseable {
     }
 
     /** Starts a command in the background, and waits until it has logged a message. */
-    ChildJvm startServer(String command, String message) {
+    public ChildJvm startServer(String command, String message) {
         ChildJvm server = start("exec " + command);
         try {
             await().atMost(timeout)

@@ -38,7 +38,7 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.Stream;
 
 /** A proxy in this JVM that collects metrics every second. */
-final class CollectingProxy implements ProxyUnderTest, TelemetryListener {
+public final class CollectingProxy implements ProxyUnderTest, TelemetryListener {
 
     static final Duration INTERVAL = Duration.ofSeconds(1);
 
@@ -57,11 +57,11 @@ final class CollectingProxy implements ProxyUnderTest, TelemetryListener {
     private final ProxyServer server;
 
     /** Starts a proxy that, as by default, requests no metrics from the threads of Kafka Streams. */
-    CollectingProxy(String bootstrapServers) throws Exception {
+    public CollectingProxy(String bootstrapServers) throws Exception {
         this(bootstrapServers, TelemetrySettings.DEFAULT.readsStoreGauges());
     }
 
-    CollectingProxy(String bootstrapServers, boolean readsStoreGauges) throws Exception {
+    public CollectingProxy(String bootstrapServers, boolean readsStoreGauges) throws Exception {
         topologies = TestFilters.open(TopologyDescriptionSettings.memory(), Optional.empty());
 
         var settings = new TelemetrySettings(INTERVAL, List.of(), readsStoreGauges, true, Optional.empty());
@@ -89,23 +89,23 @@ final class CollectingProxy implements ProxyUnderTest, TelemetryListener {
     }
 
     /** Returns the heap that the metrics use, in bytes. */
-    long heapUsed() {
+    public long heapUsed() {
         return share.used();
     }
 
-    LiveMetrics metrics() {
+    public LiveMetrics metrics() {
         return telemetry.metrics();
     }
 
-    boolean hasVerifiedClients() {
+    public boolean hasVerifiedClients() {
         return !telemetry.exchange().clients().fingerprints().isEmpty();
     }
 
-    long stored() {
+    public long stored() {
         return stored.sum();
     }
 
-    long dropped(DropReason reason) {
+    public long dropped(DropReason reason) {
         return dropped.getOrDefault(reason, new AtomicLong()).get();
     }
 

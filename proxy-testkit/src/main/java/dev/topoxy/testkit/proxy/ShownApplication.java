@@ -18,7 +18,7 @@ import org.apache.kafka.clients.admin.StreamsGroupDescription;
 import org.apache.kafka.clients.admin.StreamsGroupMemberDescription;
 
 /** An application as the API of one proxy shows it. */
-final class ShownApplication {
+public final class ShownApplication {
 
     private static final ObjectMapper MAPPER = new ObjectMapper();
     private static final HttpClient HTTP = HttpClient.newHttpClient();
@@ -26,53 +26,53 @@ final class ShownApplication {
     private final String admin;
     private final String name;
 
-    ShownApplication(int adminPort, String name) {
+    public ShownApplication(int adminPort, String name) {
         this.admin = "127.0.0.1:" + adminPort;
         this.name = name;
     }
 
     /** Returns the address of the admin port. */
-    String admin() {
+    public String admin() {
         return admin;
     }
 
-    JsonNode details() throws IOException, InterruptedException {
+    public JsonNode details() throws IOException, InterruptedException {
         return MAPPER.readTree(get("/api/v1/clusters/main/applications/" + name));
     }
 
     /** Returns the drawing of the topology as JSON. */
-    String drawing() throws IOException, InterruptedException {
+    public String drawing() throws IOException, InterruptedException {
         return get("/api/v1/clusters/main/groups/" + name + "/drawing");
     }
 
     /** Returns the list of all applications at the same proxy. */
-    JsonNode list() throws IOException, InterruptedException {
+    public JsonNode list() throws IOException, InterruptedException {
         return MAPPER.readTree(get("/api/v1/clusters/main/applications"));
     }
 
     /** Returns a response below the path of the cluster. */
-    JsonNode cluster(String path) throws IOException, InterruptedException {
+    public JsonNode cluster(String path) throws IOException, InterruptedException {
         return MAPPER.readTree(get("/api/v1/clusters/main" + path));
     }
 
     /** Returns a response below the path of the application's group. */
-    JsonNode group(String path) throws IOException, InterruptedException {
+    public JsonNode group(String path) throws IOException, InterruptedException {
         return cluster("/groups/" + name + path);
     }
 
     /** Returns the live metrics of all applications in the Prometheus format. */
-    String exported() throws IOException, InterruptedException {
+    public String exported() throws IOException, InterruptedException {
         return get("/metrics/applications");
     }
 
-    String get(String path) throws IOException, InterruptedException {
+    public String get(String path) throws IOException, InterruptedException {
         URI address = URI.create("http://" + admin + path);
         return HTTP.send(HttpRequest.newBuilder(address).build(), HttpResponse.BodyHandlers.ofString())
                 .body();
     }
 
     /** Returns the active tasks of each member. */
-    Map<String, Set<String>> members() throws IOException, InterruptedException {
+    public Map<String, Set<String>> members() throws IOException, InterruptedException {
         Map<String, Set<String>> members = new TreeMap<>();
         for (JsonNode member : details().path("members")) {
             Set<String> tasks = new TreeSet<>();
@@ -83,18 +83,18 @@ final class ShownApplication {
     }
 
     /** Returns the active tasks of each member, as the broker reports them. */
-    static Map<String, Set<String>> members(Admin kafka, String application) throws Exception {
+    public static Map<String, Set<String>> members(Admin kafka, String application) throws Exception {
         Map<String, Set<String>> members = new TreeMap<>();
         describe(kafka, application).members().forEach(member -> members.put(member.memberId(), activeTasks(member)));
         return members;
     }
 
-    static StreamsGroupDescription describe(Admin kafka, String application) throws Exception {
+    public static StreamsGroupDescription describe(Admin kafka, String application) throws Exception {
         return Objects.requireNonNull(
                 kafka.describeStreamsGroups(List.of(application)).all().get().get(application));
     }
 
-    static Set<String> activeTasks(StreamsGroupMemberDescription member) {
+    public static Set<String> activeTasks(StreamsGroupMemberDescription member) {
         Set<String> tasks = new TreeSet<>();
         member.assignment()
                 .activeTasks()

@@ -31,10 +31,10 @@ import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescri
 import org.apache.kafka.server.authorizer.AuthorizableRequestContext;
 
 /** The Kafka store of one proxy. */
-final class StoreUnderTest implements AutoCloseable {
+public final class StoreUnderTest implements AutoCloseable {
 
     /** The context of all pushes and reads. */
-    static final AuthorizableRequestContext CLIENT = new RequestContext(
+    public static final AuthorizableRequestContext CLIENT = new RequestContext(
             "CLIENT",
             SecurityProtocol.PLAINTEXT,
             new KafkaPrincipal("User", "alice"),
@@ -51,12 +51,12 @@ final class StoreUnderTest implements AutoCloseable {
     }
 
     /** Opens a store with this topic. Additional settings are pairs of names and values. */
-    static StoreUnderTest open(String bootstrap, String topic, String... settings) {
+    public static StoreUnderTest open(String bootstrap, String topic, String... settings) {
         return open(HeapShare.unlimited(), bootstrap, topic, settings);
     }
 
     /** Adds timeouts that outlast a stalled broker, for tests that are not about them. The defaults are a few seconds. */
-    static String[] patient(String... settings) {
+    public static String[] patient(String... settings) {
         Stream<String> timeouts = Map.of(
                         "start.timeout.ms", "60000",
                         "producer.max.block.ms", "25000",
@@ -68,12 +68,12 @@ final class StoreUnderTest implements AutoCloseable {
     }
 
     /** Opens a store with another heap share. */
-    static StoreUnderTest open(HeapShare share, String bootstrap, String topic, String... settings) {
+    public static StoreUnderTest open(HeapShare share, String bootstrap, String topic, String... settings) {
         return open(share, KafkaAccess.plain(bootstrap), topic, settings);
     }
 
     /** Opens a store with a login. */
-    static StoreUnderTest open(HeapShare share, KafkaAccess cluster, String topic, String... settings) {
+    public static StoreUnderTest open(HeapShare share, KafkaAccess cluster, String topic, String... settings) {
         Map<String, String> all = new HashMap<>(Map.of("topic", topic));
         for (int i = 0; i < settings.length; i += 2) {
             all.put(settings[i], settings[i + 1]);
@@ -88,38 +88,38 @@ final class StoreUnderTest implements AutoCloseable {
         }
     }
 
-    CompletableFuture<Void> pushAsync(String group, Uuid id, StreamsGroupTopologyDescription description) {
+    public CompletableFuture<Void> pushAsync(String group, Uuid id, StreamsGroupTopologyDescription description) {
         return store.add(CLIENT, group, id, description);
     }
 
-    void push(String group, Uuid id, StreamsGroupTopologyDescription description) throws Exception {
+    public void push(String group, Uuid id, StreamsGroupTopologyDescription description) throws Exception {
         pushAsync(group, id, description).get(30, TimeUnit.SECONDS);
     }
 
-    Optional<StreamsGroupTopologyDescription> get(String group, Uuid id) throws Exception {
+    public Optional<StreamsGroupTopologyDescription> get(String group, Uuid id) throws Exception {
         return Optional.ofNullable(store.load(group, id).get(30, TimeUnit.SECONDS));
     }
 
-    void delete(String group) throws Exception {
+    public void delete(String group) throws Exception {
         store.remove(group).get(30, TimeUnit.SECONDS);
     }
 
     /** Reports a heartbeat, and returns whether the store lacks the description, so that a push is due. */
-    boolean requestsPush(String group, Uuid id) {
+    public boolean requestsPush(String group, Uuid id) {
         store.seen(group, id);
         return store.lacks(group, id);
     }
 
-    void writeTimeline(String group) throws IOException {
+    public void writeTimeline(String group) throws IOException {
         store.timelines().orElseThrow().write(group, new byte[] {1});
     }
 
-    int versions(String group) {
+    public int versions(String group) {
         return store.document(group).map(document -> document.versions().size()).orElse(0);
     }
 
     /** Returns the digests of the stored descriptions, newest first. */
-    List<String> history(String group) {
+    public List<String> history(String group) {
         return store.document(group)
                 .map(document -> document.versions().stream()
                         .map(DescriptionVersion::digest)
@@ -127,7 +127,7 @@ final class StoreUnderTest implements AutoCloseable {
                 .orElse(List.of());
     }
 
-    void reject(String group, StreamsGroupTopologyDescription description, String reason) {
+    public void reject(String group, StreamsGroupTopologyDescription description, String reason) {
         store.addRejected(
                 group,
                 new RejectedVersion(
@@ -135,7 +135,7 @@ final class StoreUnderTest implements AutoCloseable {
     }
 
     /** Returns the reasons of the rejected versions, newest first. */
-    List<String> rejections(String group) {
+    public List<String> rejections(String group) {
         return store.document(group).stream()
                 .flatMap(document -> document.rejected().stream())
                 .map(RejectedVersion::reason)
@@ -143,36 +143,36 @@ final class StoreUnderTest implements AutoCloseable {
     }
 
     /** Reports the cluster id as the relay does. */
-    void clusterIdReported(String clusterId) {
+    public void clusterIdReported(String clusterId) {
         store.learnClusterId(clusterId);
     }
 
-    int groups() {
+    public int groups() {
         return store.groups().size();
     }
 
-    boolean isLoaded() {
+    public boolean isLoaded() {
         return store.isLoaded();
     }
 
-    Optional<String> outage() {
+    public Optional<String> outage() {
         return store.outage();
     }
 
-    boolean knows(String group) {
+    public boolean knows(String group) {
         return store.summary(group).isPresent();
     }
 
-    Map<String, String> conflicts() {
+    public Map<String, String> conflicts() {
         return store.conflicts();
     }
 
-    TopologyHistory.Lag lag() {
+    public TopologyHistory.Lag lag() {
         return store.lag().orElseThrow();
     }
 
     /** Returns a chain of processors whose names begin with this name. */
-    static StreamsGroupTopologyDescription description(String name, int processors) {
+    public static StreamsGroupTopologyDescription description(String name, int processors) {
         List<Node> nodes = new ArrayList<>();
         nodes.add(new Source("KSTREAM-SOURCE-0000000000", Set.of(name + "-input"), Set.of(name + 0)));
         for (int i = 0; i < processors; i++) {

@@ -32,13 +32,13 @@ import org.apache.kafka.streams.Topology;
 import org.awaitility.Awaitility;
 
 /** An application of which several versions run, through one or more proxies. */
-record DeployedApplication(KafkaCluster cluster, StreamsApp.Setup setup) {
+public record DeployedApplication(KafkaCluster cluster, StreamsApp.Setup setup) {
 
     /** The version of the brokers in most tests. */
-    static final String BROKER_VERSION = KafkaArtifacts.checkedOr(KafkaArtifacts.V4_3);
+    public static final String BROKER_VERSION = KafkaArtifacts.checkedOr(KafkaArtifacts.V4_3);
 
-    static final String ALLOW_SAFE = "topology.changes: allow-safe";
-    static final String CONFIRMED = "topology.changes.min.broker.version: 4.2.1";
+    public static final String ALLOW_SAFE = "topology.changes: allow-safe";
+    public static final String CONFIRMED = "topology.changes.min.broker.version: 4.2.1";
 
     /**
      * Two bugs of Kafka can end the stream thread of an instance whose transaction has timed out during a fault. Such
@@ -50,27 +50,27 @@ record DeployedApplication(KafkaCluster cluster, StreamsApp.Setup setup) {
      *   <li>If the consumer is fenced while it unsubscribes, its late callback clears the next subscription.
      * </ul>
      */
-    static final String KAFKA_BUGS = ".*(InvalidTxnStateException|Consumer is not subscribed to any topics).*";
+    public static final String KAFKA_BUGS = ".*(InvalidTxnStateException|Consumer is not subscribed to any topics).*";
 
     /** Returns a shared broker on which each step of a deployment takes one second instead of five. */
-    static KafkaCluster sharedBroker(String release) {
+    public static KafkaCluster sharedBroker(String release) {
         return SharedBrokers.of(ClusterSpec.of(release).withFastHeartbeats());
     }
 
     /** Creates the topics of all versions. */
-    static DeployedApplication create(KafkaCluster cluster, String name, Map<String, String> settings) {
+    public static DeployedApplication create(KafkaCluster cluster, String name, Map<String, String> settings) {
         StreamsApp.Setup setup = StreamsApp.Setup.of(cluster.bootstrap(), name).withSettings(settings);
         cluster.createTopics(4, Versions.topics(setup.topics()).toArray(String[]::new));
         return new DeployedApplication(cluster, setup);
     }
 
     /** Starts a proxy that allows safe changes. */
-    ProxyProcess startProxy(Path directory, Duration timeout) throws IOException {
+    public ProxyProcess startProxy(Path directory, Duration timeout) throws IOException {
         return startProxy(cluster.bootstrap(), setup.applicationId(), directory, timeout);
     }
 
     /** Starts a proxy that allows safe changes of all applications, on brokers that are not of release 4.2.0. */
-    static ProxyProcess startProxy(String brokers, String name, Path directory, Duration timeout) throws IOException {
+    public static ProxyProcess startProxy(String brokers, String name, Path directory, Duration timeout) throws IOException {
         return startProxy(
                 brokers,
                 name,
@@ -81,12 +81,12 @@ record DeployedApplication(KafkaCluster cluster, StreamsApp.Setup setup) {
     }
 
     /** Starts a proxy that allows safe changes, and shares its descriptions with the other sidecars of this application. */
-    ProxyProcess startSidecar(Path directory) throws IOException {
+    public ProxyProcess startSidecar(Path directory) throws IOException {
         return startSidecar(cluster.bootstrap(), setup.applicationId(), directory);
     }
 
     /** Starts a proxy that allows safe changes, and shares its descriptions with the other sidecars of this name. */
-    static ProxyProcess startSidecar(String brokers, String name, Path directory) throws IOException {
+    public static ProxyProcess startSidecar(String brokers, String name, Path directory) throws IOException {
         return startProxy(
                 brokers,
                 name,
@@ -98,7 +98,7 @@ record DeployedApplication(KafkaCluster cluster, StreamsApp.Setup setup) {
     }
 
     /** Starts a proxy with these settings for its cluster. By default, it has a {@code file} store beside its configuration. */
-    ProxyProcess startProxy(Path config, String... settings) throws IOException {
+    public ProxyProcess startProxy(Path config, String... settings) throws IOException {
         return startProxy(cluster.bootstrap(), setup.applicationId(), config, settings);
     }
 
@@ -110,7 +110,7 @@ record DeployedApplication(KafkaCluster cluster, StreamsApp.Setup setup) {
     }
 
     /** Gives this group another session timeout than the broker's. */
-    void setSessionTimeout(Duration timeout) throws Exception {
+    public void setSessionTimeout(Duration timeout) throws Exception {
         var group = new ConfigResource(ConfigResource.Type.GROUP, setup.applicationId());
         var entry = new ConfigEntry("streams.session.timeout.ms", Long.toString(timeout.toMillis()));
         try (Admin admin = cluster.admin()) {
@@ -121,18 +121,18 @@ record DeployedApplication(KafkaCluster cluster, StreamsApp.Setup setup) {
     }
 
     /** Returns the committed offsets. */
-    Map<TopicPartition, Long> offsets() throws Exception {
+    public Map<TopicPartition, Long> offsets() throws Exception {
         try (Admin admin = cluster.admin()) {
             return KafkaClients.committedOffsets(admin, setup.applicationId());
         }
     }
 
     /** Produces one order to a partition of the input topic. */
-    void produce(int partition) throws Exception {
+    public void produce(int partition) throws Exception {
         produce(new TopicPartition(setup.topics().orders(), partition));
     }
 
-    void produce(TopicPartition to) throws Exception {
+    public void produce(TopicPartition to) throws Exception {
         try (KafkaProducer<String, String> producer = KafkaClients.producer(cluster.bootstrap(), Map.of())) {
             producer.send(new ProducerRecord<>(to.topic(), to.partition(), "customer-" + to.partition(), "product"))
                     .get(60, TimeUnit.SECONDS);
@@ -140,31 +140,31 @@ record DeployedApplication(KafkaCluster cluster, StreamsApp.Setup setup) {
     }
 
     /** Waits until the application has committed this offset for a partition of the input topic. */
-    void awaitCommit(int partition, long offset) {
+    public void awaitCommit(int partition, long offset) {
         awaitCommit(new TopicPartition(setup.topics().orders(), partition), offset);
     }
 
-    void awaitCommit(TopicPartition partition, long offset) {
+    public void awaitCommit(TopicPartition partition, long offset) {
         Awaitility.await()
                 .atMost(Duration.ofSeconds(90))
                 .untilAsserted(() -> assertThat(offsets()).containsEntry(partition, offset));
     }
 
     /** Starts an instance, and returns when it is running. An instance that waits is running as well. */
-    StreamsApp start(ProxyProcess proxy, Function<Topologies.Topics, Topology> version) {
+    public StreamsApp start(ProxyProcess proxy, Function<Topologies.Topics, Topology> version) {
         return start(proxy, version, Map.of());
     }
 
-    StreamsApp start(ProxyProcess proxy, Function<Topologies.Topics, Topology> version, Map<String, String> settings) {
+    public StreamsApp start(ProxyProcess proxy, Function<Topologies.Topics, Topology> version, Map<String, String> settings) {
         return StreamsApp.start(setup(proxy, version, settings));
     }
 
     /** Starts an instance, and returns at once. */
-    StreamsApp startWithoutWaiting(ProxyProcess proxy, Function<Topologies.Topics, Topology> version) {
+    public StreamsApp startWithoutWaiting(ProxyProcess proxy, Function<Topologies.Topics, Topology> version) {
         return startWithoutWaiting(proxy, version, Map.of());
     }
 
-    StreamsApp startWithoutWaiting(
+    public StreamsApp startWithoutWaiting(
             ProxyProcess proxy, Function<Topologies.Topics, Topology> version, Map<String, String> settings) {
         return StreamsApp.startWithoutWaiting(setup(proxy, version, settings));
     }
@@ -176,7 +176,7 @@ record DeployedApplication(KafkaCluster cluster, StreamsApp.Setup setup) {
     }
 
     /** Waits until the proxy has the description of a version with this node. */
-    void awaitDescription(ProxyProcess proxy, String node) {
+    public void awaitDescription(ProxyProcess proxy, String node) {
         try (Admin admin = Admin.create(Map.of("bootstrap.servers", proxy.bootstrap()))) {
             Awaitility.await()
                     .atMost(Duration.ofSeconds(90))
@@ -187,18 +187,18 @@ record DeployedApplication(KafkaCluster cluster, StreamsApp.Setup setup) {
         }
     }
 
-    static long tasks(StreamsApp instance) {
+    public static long tasks(StreamsApp instance) {
         return instance.activeTasks().count();
     }
 
-    static void awaitTasks(StreamsApp instance) {
+    public static void awaitTasks(StreamsApp instance) {
         Awaitility.await()
                 .atMost(Duration.ofSeconds(90))
                 .failFast(() -> assertThat(instance.failure()).isEmpty())
                 .until(() -> tasks(instance) > 0);
     }
 
-    static String awaitFailure(StreamsApp instance) {
+    public static String awaitFailure(StreamsApp instance) {
         Awaitility.await()
                 .atMost(Duration.ofSeconds(60))
                 .until(() -> instance.failure().isPresent());

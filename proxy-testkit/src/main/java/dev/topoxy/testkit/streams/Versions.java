@@ -16,7 +16,7 @@ import org.apache.kafka.streams.kstream.Repartitioned;
 import org.apache.kafka.streams.state.Stores;
 
 /** Versions of the orders application, as they follow {@link Topologies#orders}. */
-final class Versions {
+public final class Versions {
 
     private static final Consumed<String, String> TEXT = Consumed.with(Serdes.String(), Serdes.String());
 
@@ -27,24 +27,24 @@ final class Versions {
     }
 
     /** Renames the store of the totals, so that the new one starts empty. */
-    static Topology withRenamedStore(Topologies.Topics topics) {
+    public static Topology withRenamedStore(Topologies.Topics topics) {
         return totals(topics, "order-totals", 0);
     }
 
     /** Requests another number of partitions for the existing repartition topic. */
-    static Topology withPartitions(Topologies.Topics topics, int partitions) {
+    public static Topology withPartitions(Topologies.Topics topics, int partitions) {
         return totals(topics, Topologies.TOTALS_STORE, partitions);
     }
 
     /** Passes the orders to an observer, and has no state. */
-    static Topology observing(Topologies.Topics topics, Runnable observer) {
+    public static Topology observing(Topologies.Topics topics, Runnable observer) {
         StreamsBuilder builder = new StreamsBuilder();
         builder.stream(topics.orders(), TEXT).foreach((customer, product) -> observer.run());
         return builder.build();
     }
 
     /** Does the same, and also counts returns in a new store. The broker rejects this version. */
-    static Topology observingAndCounting(Topologies.Topics topics, Runnable observer) {
+    public static Topology observingAndCounting(Topologies.Topics topics, Runnable observer) {
         StreamsBuilder builder = new StreamsBuilder();
         builder.stream(topics.orders(), TEXT).foreach((customer, product) -> observer.run());
         builder.stream(Topologies.returns(topics), TEXT)
@@ -54,7 +54,7 @@ final class Versions {
     }
 
     /** Has the topics of {@link #observingAndCounting}, but keeps the last return in the store, instead of their number. */
-    static Topology observingAndReducing(Topologies.Topics topics, Runnable observer) {
+    public static Topology observingAndReducing(Topologies.Topics topics, Runnable observer) {
         StreamsBuilder builder = new StreamsBuilder();
         builder.stream(topics.orders(), TEXT).foreach((customer, product) -> observer.run());
         builder.stream(Topologies.returns(topics), TEXT)
@@ -64,7 +64,7 @@ final class Versions {
     }
 
     /** Counts all orders and the large ones in two unnamed stores. Both orders of the counts have the same topics. */
-    static Topology twoCounts(Topologies.Topics topics, boolean swapped) {
+    public static Topology twoCounts(Topologies.Topics topics, boolean swapped) {
         StreamsBuilder builder = new StreamsBuilder();
         KStream<String, String> orders = builder.stream(topics.orders(), TEXT);
         KStream<String, String> large = orders.filter((customer, product) -> product.length() > 20);
@@ -81,7 +81,7 @@ final class Versions {
     }
 
     /** Adds a sink to the orders application. The broker does not notice that. */
-    static Topology withAudit(Topologies.Topics topics) {
+    public static Topology withAudit(Topologies.Topics topics) {
         Topology topology = Topologies.orders(topics);
         topology.addSink("audit", topics.products(), new StringSerializer(), new StringSerializer(), "as-text");
         return topology;

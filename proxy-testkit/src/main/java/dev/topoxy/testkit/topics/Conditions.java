@@ -4,14 +4,14 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 
 /** Decides Topoxy's conditions as the author of an application would, from its code and settings. */
-final class Conditions {
+public final class Conditions {
 
     private static final Pattern REPARTITION_TOPIC = Pattern.compile("\\S+-repartition");
 
     private Conditions() {}
 
     /** Returns whether a condition holds. {@code statement} is Topoxy's text, which may name topics. */
-    static boolean holds(ShapeApp app, String condition, String statement) {
+    public static boolean holds(ShapeApp app, String condition, String statement) {
         return switch (condition) {
             case "earliest" -> !"latest".equals(app.settings.get("auto.offset.reset"));
             case "any_order" -> !app.shape.dependsOnOrder();

@@ -9,7 +9,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** The lines of code that a user has taken from Topoxy's steps. {@link ShapeTopology} puts them where the steps say. */
-final class Edits {
+public final class Edits {
 
     private static final String REPARTITION =
             "\\.repartition\\(Repartitioned\\.<K, V>as\\(\"(?<name>[^\"]+)\"\\)\\.withNumberOfPartitions\\((?<size>\\d+)\\)\\)";
@@ -25,10 +25,10 @@ final class Edits {
     private static final Pattern UNNAMED_SIZE =
             Pattern.compile("\\.repartition\\(Repartitioned\\.numberOfPartitions\\((?<size>\\d+)\\)\\)");
 
-    record Repartition(String name, int size) {}
+    public record Repartition(String name, int size) {}
 
     /** By input topic. */
-    final Map<String, Repartition> afterSource = new HashMap<>();
+    public final Map<String, Repartition> afterSource = new HashMap<>();
 
     /** The topic to which each input is copied. */
     final Map<String, String> copies = new LinkedHashMap<>();
@@ -39,7 +39,7 @@ final class Edits {
     /** The partitions of existing repartition topics by their name in the code, which is empty if it is generated. */
     final Map<String, Integer> sizes = new HashMap<>();
 
-    void add(String code) {
+    public void add(String code) {
         Matcher lines = AFTER_SOURCE.matcher(code);
         if (lines.matches()) {
             afterSource.put(lines.group("input"), new Repartition(lines.group("name"), size(lines)));

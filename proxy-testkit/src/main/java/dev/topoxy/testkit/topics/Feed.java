@@ -18,12 +18,12 @@ import org.apache.kafka.clients.producer.ProducerRecord;
  * Sends the same distinct records to some applications of one shape, one to each input in every tick, and knows their right
  * results. Every other record has one of twelve keys that recur. Timestamps count the ticks, so a pause leaves no gap.
  */
-final class Feed implements AutoCloseable {
+public final class Feed implements AutoCloseable {
 
     static final Duration TICK = Duration.ofSeconds(1);
 
     /** Within this many ticks, each of the recurring keys gets a record. */
-    static final int ROUND = 24;
+    public static final int ROUND = 24;
 
     private record Event(String input, String key, String value, long time) {}
 
@@ -41,7 +41,7 @@ final class Feed implements AutoCloseable {
     private boolean isRunning;
 
     /** Writes the first rows of a table, and sends nothing else until {@link #resume}. */
-    Feed(Shape shape, String bootstrap, List<String> applications) {
+    public Feed(Shape shape, String bootstrap, List<String> applications) {
         this.shape = shape;
         this.bootstrap = bootstrap;
         restartProducerOf(applications);
@@ -58,18 +58,18 @@ final class Feed implements AutoCloseable {
     }
 
     /** A new producer knows the topic's partitions at once. An old one finds them within five minutes. */
-    synchronized void restartProducerOf(List<String> applications) {
+    public synchronized void restartProducerOf(List<String> applications) {
         producers.forEach(KafkaProducer::flush);
         var producer = KafkaClients.producer(bootstrap, Map.of());
         producers.add(producer);
         applications.forEach(id -> byApplication.put(id, producer));
     }
 
-    synchronized void resume() {
+    public synchronized void resume() {
         isRunning = true;
     }
 
-    synchronized void pause() {
+    public synchronized void pause() {
         isRunning = false;
         producers.forEach(KafkaProducer::flush);
     }
@@ -81,7 +81,7 @@ final class Feed implements AutoCloseable {
                 .size();
     }
 
-    synchronized int ticks() {
+    public synchronized int ticks() {
         return tick;
     }
 
@@ -118,7 +118,7 @@ final class Feed implements AutoCloseable {
     }
 
     /** Computes the right results of all records that were sent, without Kafka Streams. */
-    synchronized Map<String, String> expected() {
+    public synchronized Map<String, String> expected() {
         Map<String, String> results = new HashMap<>();
         Map<String, String> latest = new HashMap<>();
         for (Event each : sent) {

@@ -11,7 +11,7 @@ import java.util.Random;
  * @param hasShortGrace whether windows have a grace period of 90 seconds, and not of an hour
  * @param fixedSize the partitions of the topics whose size the application decides
  */
-record Shape(
+public record Shape(
         Source source,
         Route route,
         Logic logic,
@@ -22,14 +22,14 @@ record Shape(
         int sizeOfB,
         int fixedSize) {
 
-    enum Source {
+    public enum Source {
         STREAM,
         TABLE,
         MERGE,
         TWO_TOPICS
     }
 
-    enum Route {
+    public enum Route {
         DIRECT,
         /** {@code selectKey}, after which the next stateful operator adds a repartition topic. */
         NEW_KEY,
@@ -39,7 +39,7 @@ record Shape(
         OWN_TOPIC
     }
 
-    enum Logic {
+    public enum Logic {
         COPY,
         COUNT,
         COUNT_WITHOUT_CHANGELOG,
@@ -63,24 +63,24 @@ record Shape(
     }
 
     /** Returns a shape with generated names, long grace periods, and two partitions everywhere. */
-    static Shape of(Source source, Route route, Logic logic) {
+    public static Shape of(Source source, Route route, Logic logic) {
         return new Shape(source, route, logic, Route.DIRECT, false, false, 2, 2, 2);
     }
 
-    Shape named() {
+    public Shape named() {
         return new Shape(source, route, logic, exit, true, hasShortGrace, sizeOfA, sizeOfB, fixedSize);
     }
 
-    Shape withShortGrace() {
+    public Shape withShortGrace() {
         return new Shape(source, route, logic, exit, isNamed, true, sizeOfA, sizeOfB, fixedSize);
     }
 
-    Shape withExit(Route other) {
+    public Shape withExit(Route other) {
         return new Shape(source, route, logic, other, isNamed, hasShortGrace, sizeOfA, sizeOfB, fixedSize);
     }
 
     /** Returns a shape that runs with the classic protocol. */
-    static Shape generate(Random random) {
+    public static Shape generate(Random random) {
         Logic logic = random.nextInt(4) == 0 ? Logic.COPY : pick(random, Logic.values());
         boolean isJoin = logic.readsTable() || logic.joinsStreams();
         Source source = pick(random, Source.STREAM, Source.STREAM, Source.STREAM, Source.TABLE);

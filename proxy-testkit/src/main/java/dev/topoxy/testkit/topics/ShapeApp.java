@@ -25,12 +25,12 @@ import org.jspecify.annotations.Nullable;
  * A Streams application of one {@link Shape}. It keeps its results and its local state across deployments. Its stores are in
  * memory, so that many fit on one machine, and all other client settings are the defaults unless a test sets them.
  */
-final class ShapeApp implements AutoCloseable {
+public final class ShapeApp implements AutoCloseable {
 
-    final String id;
-    final Shape shape;
-    final Edits edits = new Edits();
-    final Map<String, String> settings = new HashMap<>(Map.of("default.dsl.store", "in_memory"));
+    public final String id;
+    public final Shape shape;
+    public final Edits edits = new Edits();
+    public final Map<String, String> settings = new HashMap<>(Map.of("default.dsl.store", "in_memory"));
 
     private final List<String> bootstraps;
     private final Path directory = Cleanup.temporaryDirectory("topoxy-streams-");
@@ -39,7 +39,7 @@ final class ShapeApp implements AutoCloseable {
     private volatile @Nullable Throwable failure;
 
     /** Creates an application with one instance for each address. */
-    ShapeApp(String id, Shape shape, String protocol, List<String> bootstraps) {
+    public ShapeApp(String id, Shape shape, String protocol, List<String> bootstraps) {
         this.id = id;
         this.shape = shape;
         this.bootstraps = bootstraps;
@@ -50,11 +50,11 @@ final class ShapeApp implements AutoCloseable {
         return "classic".equals(settings.get("group.protocol"));
     }
 
-    String topic(String name) {
+    public String topic(String name) {
         return ShapeTopology.topic(id, name);
     }
 
-    Topology topology() {
+    public Topology topology() {
         return ShapeTopology.of(shape, id, edits, results);
     }
 
@@ -63,7 +63,7 @@ final class ShapeApp implements AutoCloseable {
         return Files.writeString(directory.resolve(id + ".txt"), topology().describe().toString());
     }
 
-    void start() {
+    public void start() {
         for (String bootstrap : bootstraps) {
             Map<String, Object> all = new HashMap<>(StreamsInstance.STRING_SERDES);
             all.put("application.id", id);
@@ -79,7 +79,7 @@ final class ShapeApp implements AutoCloseable {
         }
     }
 
-    void stop() {
+    public void stop() {
         instances.forEach(instance -> instance.streams()
                 .close(CloseOptions.groupMembershipOperation(CloseOptions.GroupMembershipOperation.LEAVE_GROUP)
                         .withTimeout(Duration.ofMinutes(1))));
@@ -87,7 +87,7 @@ final class ShapeApp implements AutoCloseable {
     }
 
     /** Starts the same code on the same topics as another application, which has no results yet. */
-    void startOverAs(String applicationId) {
+    public void startOverAs(String applicationId) {
         stop();
         results.clear();
         settings.put("application.id", applicationId);
@@ -102,16 +102,16 @@ final class ShapeApp implements AutoCloseable {
         instances.forEach(instance -> instance.streams().resume());
     }
 
-    Optional<Throwable> failure() {
+    public Optional<Throwable> failure() {
         return Optional.ofNullable(failure);
     }
 
-    boolean isRunning() {
+    public boolean isRunning() {
         return instances.stream().allMatch(instance -> instance.streams().state() == KafkaStreams.State.RUNNING)
                 && assigned().findAny().isPresent();
     }
 
-    boolean reads(String topic, int partition) {
+    public boolean reads(String topic, int partition) {
         return assigned().anyMatch(new TopicPartition(topic, partition)::equals);
     }
 
@@ -119,7 +119,7 @@ final class ShapeApp implements AutoCloseable {
         return instances.stream().flatMap(StreamsInstance::activeTasks).flatMap(task -> task.topicPartitions().stream());
     }
 
-    Map<String, String> results() {
+    public Map<String, String> results() {
         return Map.copyOf(results);
     }
 

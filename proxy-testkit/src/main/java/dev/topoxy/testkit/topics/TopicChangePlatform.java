@@ -27,18 +27,18 @@ import org.awaitility.core.ConditionFactory;
 import org.awaitility.core.ConditionTimeoutException;
 
 /** A broker for many {@link ShapeApp}s, with the commands that an operator runs before a change of their topics. */
-final class TopicChangePlatform extends TestEnvironment {
+public final class TopicChangePlatform extends TestEnvironment {
 
     private final Path directory;
 
-    TopicChangePlatform(Path directory) {
+    public TopicChangePlatform(Path directory) {
         super(KafkaCluster.start(ClusterSpec.of(KafkaArtifacts.V4_3).withProperty("log.index.size.max.bytes", "4096")));
         this.directory = directory;
         Coordinators.awaitReady(cluster);
     }
 
     /** Starts a proxy or viewer to which anyone may publish topologies. */
-    Proxy start(Mode mode, String store, String... clusterSettings) {
+    public Proxy start(Mode mode, String store, String... clusterSettings) {
         ProxyBuilder builder = newProxy(KafkaBroker.INTERNAL)
                 .mode(mode)
                 .store(store)
@@ -50,14 +50,14 @@ final class TopicChangePlatform extends TestEnvironment {
     }
 
     /** Runs a command about the cluster. */
-    static CommandResult ask(Proxy proxy, String command, String... arguments) {
+    public static CommandResult ask(Proxy proxy, String command, String... arguments) {
         return proxy.run(
                 command,
                 Stream.concat(Stream.of("--cluster=main"), Stream.of(arguments)).toList());
     }
 
     /** Asks about more partitions. Each of {@code confirmed} has the form {@code APPLICATION:CONDITION}. */
-    static CommandResult askAboutGrowth(
+    public static CommandResult askAboutGrowth(
             Proxy proxy, String topic, int partitions, List<String> confirmed, String format) {
         String[] arguments = {
             topic, "--partitions=" + partitions, "--confirm=" + String.join(",", confirmed), "--format=" + format
@@ -74,7 +74,7 @@ final class TopicChangePlatform extends TestEnvironment {
                         answer -> answer.output().contains(application + ": "));
     }
 
-    static void publish(Proxy proxy, ShapeApp app) throws IOException {
+    public static void publish(Proxy proxy, ShapeApp app) throws IOException {
         Path file = app.writeDescription();
         patiently("the topology of " + app.id + " to be published")
                 .until(
@@ -83,7 +83,7 @@ final class TopicChangePlatform extends TestEnvironment {
     }
 
     /** Creates the topics that an application needs before its first start. */
-    void createTopicsOf(ShapeApp app) {
+    public void createTopicsOf(ShapeApp app) {
         Map<String, Integer> sizes = new HashMap<>();
         app.shape.inputs().forEach(input -> sizes.put(app.topic(input), app.shape.sizeOf(input)));
         Map.of("first", app.shape.route(), "second", app.shape.exit()).forEach((name, route) -> {
@@ -94,7 +94,7 @@ final class TopicChangePlatform extends TestEnvironment {
         sizes.forEach(this::createTopic);
     }
 
-    static ConditionFactory patiently(String what) {
+    public static ConditionFactory patiently(String what) {
         return await(what)
                 .atMost(Duration.ofMinutes(4))
                 .pollDelay(Duration.ZERO)

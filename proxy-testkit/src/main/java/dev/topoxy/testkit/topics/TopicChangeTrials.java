@@ -56,7 +56,7 @@ import org.junit.jupiter.api.io.TempDir;
  * both protocols behave as predicted. The applications of a test run side by side, behind one gateway.
  */
 @SuppressWarnings("NullAway.Init") // set by startProxy
-abstract class TopicChangeTrials {
+public abstract class TopicChangeTrials {
 
     private static final List<String> KEYS =
             IntStream.range(0, 8).mapToObj(i -> "key-" + i).toList();
@@ -70,23 +70,23 @@ abstract class TopicChangeTrials {
     @TempDir
     Path directory;
 
-    KafkaCluster cluster;
-    Admin admin;
+    public KafkaCluster cluster;
+    public Admin admin;
     private ProxyProcess proxy;
     private KafkaConsumer<String, String> reader;
 
-    record Reply(int exitCode, JsonNode json) {}
+    public record Reply(int exitCode, JsonNode json) {}
 
     /** One change of one case, with one protocol. */
-    final class Trial {
-        final String id;
+    public final class Trial {
+        public final String id;
         final Change change;
         private final Case subject;
         private final String protocol;
-        StreamsApp app;
+        public StreamsApp app;
         private boolean cannotStart;
 
-        Trial(Case subject, Change change, String protocol) {
+        public Trial(Case subject, Change change, String protocol) {
             this.subject = subject;
             this.change = change;
             this.protocol = protocol;
@@ -124,11 +124,11 @@ abstract class TopicChangeTrials {
             return isMerge && round.equals("2") ? List.of(topic()) : inputs();
         }
 
-        String topic() {
+        public String topic() {
             return id + "-" + change.topic();
         }
 
-        void start() {
+        public void start() {
             app = StreamsApp.startWithoutWaiting(StreamsApp.Setup.of(proxy.bootstrap(), id)
                     .withTopology(any -> subject.topology(id))
                     .withSettings(Map.of(
@@ -152,20 +152,20 @@ abstract class TopicChangeTrials {
             }
         }
 
-        void stop() {
+        public void stop() {
             var unused = app.streams()
                     .close(CloseOptions.groupMembershipOperation(CloseOptions.GroupMembershipOperation.LEAVE_GROUP)
                             .withTimeout(Duration.ofSeconds(30)));
             app.close();
         }
 
-        List<String> keysWith(String value) {
+        public List<String> keysWith(String value) {
             Set<String> seen = outputs.getOrDefault(id + "-out", Set.of());
             return KEYS.stream().filter(key -> seen.contains(key + "=" + value)).toList();
         }
 
         /** Returns whether the second round of records has shown the predicted outcome. */
-        boolean isConfirmed() {
+        public boolean isConfirmed() {
             return switch (outcome()) {
                 case FINE -> keysWith("2").equals(KEYS) && app.failure().isEmpty();
                 case STOPS -> {
@@ -190,7 +190,7 @@ abstract class TopicChangeTrials {
         }
     }
 
-    abstract ClusterSpec brokers();
+    protected abstract ClusterSpec brokers();
 
     @BeforeEach
     void startProxy() throws IOException {
@@ -230,7 +230,7 @@ abstract class TopicChangeTrials {
     }
 
     /** Runs a trial for each change of each case with both protocols, until its outcome is confirmed. */
-    final void confirm(List<Case> cases, Function<Case, Stream<Change>> changes) throws Exception {
+    protected final void confirm(List<Case> cases, Function<Case, Stream<Change>> changes) throws Exception {
         List<Trial> trials = Stream.of("classic", "streams")
                 .flatMap(protocol -> cases.stream()
                         .flatMap(each -> changes.apply(each).map(change -> new Trial(each, change, protocol))))
@@ -253,7 +253,7 @@ abstract class TopicChangeTrials {
     }
 
     /** Starts the applications, lets them process the first round of records, and publishes the classic topologies. */
-    final void start(List<Trial> trials) throws IOException {
+    protected final void start(List<Trial> trials) throws IOException {
         String[] outs = trials.stream().map(trial -> trial.id + "-out").toArray(String[]::new);
         cluster.createTopics(1, outs);
         cluster.createTopics(
@@ -290,7 +290,7 @@ abstract class TopicChangeTrials {
         all.assertThat(reply.exitCode).as("%s", reply).isEqualTo(outcome.breaks() ? 4 : exitCode);
     }
 
-    final void change(List<Trial> trials) throws Exception {
+    protected final void change(List<Trial> trials) throws Exception {
         List<Trial> moved = trials.stream().filter(Trial::needsRestart).toList();
         moved.forEach(Trial::stop);
         Map<String, NewPartitions> raised = new HashMap<>();
@@ -315,7 +315,7 @@ abstract class TopicChangeTrials {
     }
 
     /** Sends each key with the number of the round to all inputs, again and again, until all trials are done. */
-    final void feed(String round, List<Trial> some, Predicate<Trial> isDone) {
+    protected final void feed(String round, List<Trial> some, Predicate<Trial> isDone) {
         await("round " + round).untilAsserted(() -> {
             Set<String> existing = admin.listTopics().names().get();
             send(
@@ -335,7 +335,7 @@ abstract class TopicChangeTrials {
     }
 
     /** Sends each key with the number of the round to some topics. A new producer knows their current partitions. */
-    final void send(String round, Stream<String> topics) {
+    protected final void send(String round, Stream<String> topics) {
         try (var producer = new KafkaProducer<>(
                 Map.of("bootstrap.servers", cluster.bootstrap()), new StringSerializer(), new StringSerializer())) {
             topics.forEach(topic -> KEYS.forEach(key -> {
@@ -345,7 +345,7 @@ abstract class TopicChangeTrials {
     }
 
     /** Returns the problems that Topoxy reports for an application, as JSON. */
-    final String problems(String id) {
+    protected final String problems(String id) {
         try {
             return new ObjectMapper()
                     .readTree(run("explain", id, "--format", "json"))
@@ -356,7 +356,7 @@ abstract class TopicChangeTrials {
         }
     }
 
-    Reply topic(String... arguments) {
+    protected Reply topic(String... arguments) {
         String output;
         int exitCode = 0;
         try {
@@ -375,13 +375,13 @@ abstract class TopicChangeTrials {
         }
     }
 
-    String run(String command, String... arguments) throws CommandException {
+    protected String run(String command, String... arguments) throws CommandException {
         List<String> all = new ArrayList<>(List.of("--admin", "http://127.0.0.1:" + adminPort, "--cluster", "main"));
         all.addAll(List.of(arguments));
         return Command.named(command).orElseThrow().run(all, Map.of());
     }
 
-    static ConditionFactory await(String what) {
+    protected static ConditionFactory await(String what) {
         return Awaitility.await(what)
                 .atMost(Duration.ofMinutes(3))
                 .pollDelay(Duration.ZERO)

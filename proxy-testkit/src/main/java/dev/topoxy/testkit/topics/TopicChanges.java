@@ -28,7 +28,7 @@ import org.apache.kafka.streams.state.KeyValueStore;
  * key with the value 1 before the change, and with the value 2 after it. A topology that works writes these records to
  * its output.
  */
-final class TopicChanges {
+public final class TopicChanges {
 
     /** The partitions of an input before and after the change. */
     static final int BEFORE = 1;
@@ -43,7 +43,7 @@ final class TopicChanges {
     private static final String CHANGELOG = "seen-changelog";
     private static final JoinWindows WINDOW = JoinWindows.ofTimeDifferenceWithNoGrace(Duration.ofSeconds(2));
 
-    static final List<Case> ALL = List.of(
+    public static final List<Case> ALL = List.of(
             new Case(
                     "filter",
                     raise(IN, FINE),
@@ -170,7 +170,7 @@ final class TopicChanges {
     /** A change of a topic, whose name is given without the application id and the hyphen before it. */
     record Change(String topic, boolean isDeletion, Outcome withClassic, Outcome withStreams) {}
 
-    record Case(String name, Change raise, Change delete, Function<App, KStream<String, String>> logic) {
+    public record Case(String name, Change raise, Change delete, Function<App, KStream<String, String>> logic) {
 
         Topology topology(String id) {
             App app = new App(id, new StreamsBuilder());
@@ -205,16 +205,16 @@ final class TopicChanges {
 
     private TopicChanges() {}
 
-    static Case merge(String name) {
+    public static Case merge(String name) {
         return new Case(name, stall(IN), delete(OTHER, STOPS), app -> app.in().merge(app.other()));
     }
 
-    static Case copy(String name) {
+    public static Case copy(String name) {
         return new Case(name, raise(IN, FINE), delete(IN, STOPS), App::in);
     }
 
     /** Returns a version of one application, with a store of the given name. */
-    static Case withStore(String store) {
+    public static Case withStore(String store) {
         return new Case(
                 "versions",
                 raise(IN, STOPS),
@@ -223,7 +223,7 @@ final class TopicChanges {
     }
 
     /** Returns an application that reads every record, but whose store only changes with the first round of them. */
-    static Case withQuietStore() {
+    public static Case withQuietStore() {
         return new Case(
                 "quiet",
                 raise(IN, STOPS),

@@ -21,7 +21,7 @@ import java.util.stream.Stream;
  * Runs several applications of one shape beside a twin, on the same records. Asks Topoxy about one change for each, makes
  * that change whatever the answer is, and compares the results with those of the twin, which is left alone.
  */
-final class TwinTrial {
+public final class TwinTrial {
 
     /** Clients find new partitions within {@code metadata.max.age.ms}. */
     private static final Duration METADATA_AGE = Duration.ofSeconds(315);
@@ -33,7 +33,7 @@ final class TwinTrial {
     private static final int WARM_UP = 75;
 
     /** What else is true of an application when it changes. */
-    enum Twist {
+    public enum Twist {
         NONE,
         BACKLOG,
         STARTS_AT_LATEST,
@@ -42,15 +42,15 @@ final class TwinTrial {
     }
 
     /** More partitions for an input, or with 0 of them a switch from the classic to the streams protocol. */
-    record Change(String protocol, String input, int added, Twist twist) {
+    public record Change(String protocol, String input, int added, Twist twist) {
 
-        static final Change SWITCH = new Change("classic", "a", 0, Twist.NONE);
+        public static final Change SWITCH = new Change("classic", "a", 0, Twist.NONE);
 
         /**
          * Returns five changes. Those that wait for new metadata take twice as long as the others, so a trial has either
          * mostly those, or none.
          */
-        static List<Change> generate(Shape shape, Random random) {
+        public static List<Change> generate(Shape shape, Random random) {
             boolean mayWait = random.nextInt(3) == 0;
             List<Change> changes = new ArrayList<>();
             changes.add(mayWait ? growth(shape, "streams", Twist.OLD_PRODUCER, random) : SWITCH);
@@ -77,8 +77,8 @@ final class TwinTrial {
     }
 
     /** What has come of one change. {@code differences} counts the results that are not those of the twin. */
-    record Outcome(String application, Shape shape, Change change, CommandResult answer, long differences, String failure) {
-        boolean isHarmless() {
+    public record Outcome(String application, Shape shape, Change change, CommandResult answer, long differences, String failure) {
+        public boolean isHarmless() {
             return differences == 0 && failure.isEmpty();
         }
 
@@ -95,7 +95,7 @@ final class TwinTrial {
     private final ShapeApp twin;
     private final Map<ShapeApp, Change> changes = new LinkedHashMap<>();
 
-    TwinTrial(TopicChangePlatform platform, Proxy gateway, String name, Shape shape, List<Change> planned) {
+    public TwinTrial(TopicChangePlatform platform, Proxy gateway, String name, Shape shape, List<Change> planned) {
         this.platform = platform;
         this.gateway = gateway;
         this.shape = shape;
@@ -110,7 +110,7 @@ final class TwinTrial {
     }
 
     /** Plays the changes. Leaves out the applications that Kafka does not run even before their change. */
-    List<Outcome> play() throws Exception {
+    public List<Outcome> play() throws Exception {
         List<ShapeApp> all =
                 Stream.concat(Stream.of(twin), changes.keySet().stream()).toList();
         all.forEach(platform::createTopicsOf);

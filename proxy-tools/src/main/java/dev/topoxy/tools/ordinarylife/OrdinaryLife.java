@@ -37,14 +37,14 @@ import org.apache.kafka.common.TopicPartition;
 import org.awaitility.Awaitility;
 
 /** Runs healthy applications through all that happens on an ordinary day, and collects the alarms that Topoxy raises. */
-final class OrdinaryLife implements AutoCloseable {
+public final class OrdinaryLife implements AutoCloseable {
 
     private static final String USAGE = "usage: scripts/run ordinary-life [--minutes N] [--beside DISTRIBUTION]";
     private static final ClusterSpec CLUSTER =
             ClusterSpec.of(KafkaArtifacts.V4_3).withNodes(0, 1, 2);
 
     /** The start of the names of all applications. */
-    static final String PREFIX = "ordinary-";
+    public static final String PREFIX = "ordinary-";
 
     private static final Duration PAUSE = Duration.ofSeconds(60);
 
@@ -102,7 +102,7 @@ final class OrdinaryLife implements AutoCloseable {
     }
 
     /** Records each event once, except for those that only concern the proxy. Replays can add those. */
-    static void record(Path directory) throws Exception {
+    public static void record(Path directory) throws Exception {
         try (OrdinaryLife life = new OrdinaryLife(directory, Optional.empty())) {
             life.stage.startRecording();
             life.startApplications();

@@ -25,7 +25,7 @@ class GrowthPlanPageIT extends StubbedPage {
     private final StubbedTopics brokers = new StubbedTopics();
 
     @Override
-    StubbedModel.Running startModel(TopologyHistory history, LiveMetrics unused) {
+    protected StubbedModel.Running startModel(TopologyHistory history, LiveMetrics unused) {
         return new StubbedModel(registry, Clocks.wall(InstantSource.system()))
                 .store(history, MAX_DESCRIPTION_BYTES, new TopologySummaryCache(heap.admin(), throttle))
                 .brokers(brokers)

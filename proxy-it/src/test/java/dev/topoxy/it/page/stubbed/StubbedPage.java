@@ -49,7 +49,7 @@ abstract class StubbedPage extends AbstractApiTest {
     }
 
     @Override
-    StubbedModel.Running startModel(TopologyHistory history, LiveMetrics unused) {
+    protected StubbedModel.Running startModel(TopologyHistory history, LiveMetrics unused) {
         return super.startModel(history, metrics);
     }
 
