@@ -63,7 +63,8 @@ public abstract class AbstractApiTest {
     public final Throttle throttle = new Throttle();
     final HttpClient http = HttpClient.newHttpClient();
     final MemoryTopologyStore store = new MemoryTopologyStore(HeapShare.unlimited());
-    public final GroupRegistry registry = new GroupRegistry(HeapShare.unlimited(), System::nanoTime, InstantSource.system());
+    public final GroupRegistry registry =
+            new GroupRegistry(HeapShare.unlimited(), System::nanoTime, InstantSource.system());
     final StreamsGroups streams = new StreamsGroups(HeapShare.unlimited(), System::nanoTime);
     public Optional<AdminServer> server = Optional.empty();
 

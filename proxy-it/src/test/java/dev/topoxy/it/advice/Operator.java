@@ -124,8 +124,7 @@ final class Operator {
 
     private String fromManual(String page, String start) throws IOException {
         Matcher command = Pattern.compile("`(" + start + " [^`]+) --dry-run`")
-                .matcher(Files.readString(
-                        Workspace.root().resolve("docs").resolve(page)));
+                .matcher(Files.readString(Workspace.root().resolve("docs").resolve(page)));
         assertThat(command.find()).as(start).isTrue();
         return command.group(1).replace("orders", app.name);
     }

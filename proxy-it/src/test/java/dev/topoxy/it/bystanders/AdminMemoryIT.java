@@ -3,10 +3,10 @@ package dev.topoxy.it.bystanders;
 import static dev.topoxy.app.testkit.RequestContexts.ANONYMOUS_PUSH;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.topoxy.testkit.process.Workspace;
 import dev.topoxy.app.testkit.FreePorts;
 import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.filters.description.store.FileTopologyStore;
+import dev.topoxy.testkit.process.Workspace;
 import dev.topoxy.testkit.proxy.ProxyProcess;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -174,8 +174,7 @@ class AdminMemoryIT {
         String listen = "127.0.0.1:" + FreePorts.consecutive(ProxyProcess.PORTS);
         Path log = directory.resolve("second.log");
         Process second = new ProcessBuilder(
-                        Workspace.distribution().resolve("bin/topoxy")
-                                .toString(),
+                        Workspace.distribution().resolve("bin/topoxy").toString(),
                         "--bootstrap-servers",
                         "127.0.0.1:" + broker.getLocalPort(),
                         "--listen",

@@ -68,20 +68,16 @@ class MetricsOfferIT {
 
             subscribe(collecting, "org.apache.kafka.stream.,org.apache.kafka.consumer.");
             // A client that gets the empty subscription only asks again after five minutes.
-            await()
-                    .until(() -> !new RawReporter(client)
-                            .subscription()
-                            .requestedMetrics()
-                            .isEmpty());
+            await().until(() ->
+                    !new RawReporter(client).subscription().requestedMetrics().isEmpty());
             StreamsApp.Setup setup = StreamsApp.Setup.of(before.bootstrap(), "collected");
             collecting.createTopics(1, setup.topics().all().toArray(String[]::new));
             try (StreamsApp application = StreamsApp.start(setup)) {
                 // The first report of a client that is older than a few seconds does not count towards the totals.
-                await()
-                        .until(() -> before.metrics()
-                                .current("collected")
-                                .filter(metrics -> !metrics.threads().isEmpty())
-                                .isPresent());
+                await().until(() -> before.metrics()
+                        .current("collected")
+                        .filter(metrics -> !metrics.threads().isEmpty())
+                        .isPresent());
                 application.produce(10);
                 await().until(() -> consumed(before, setup) == 10);
                 application.produce(25);

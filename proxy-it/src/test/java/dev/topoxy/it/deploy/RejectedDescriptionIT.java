@@ -50,8 +50,7 @@ class RejectedDescriptionIT {
 
                 DeployedApplication.awaitTasks(first);
                 DeployedApplication.awaitTasks(second);
-                await()
-                        .untilAsserted(
+                await().untilAsserted(
                                 () -> assertThat(one.jvm().log()).content().contains("Aggregations are not allowed."));
             }
         }

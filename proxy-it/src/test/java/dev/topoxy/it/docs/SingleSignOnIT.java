@@ -3,7 +3,6 @@ package dev.topoxy.it.docs;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.abort;
 
-import dev.topoxy.testkit.process.Workspace;
 import dev.topoxy.app.docs.Example;
 import dev.topoxy.app.testkit.Browser;
 import dev.topoxy.app.testkit.FreePorts;
@@ -12,6 +11,7 @@ import dev.topoxy.testkit.broker.KafkaArtifacts;
 import dev.topoxy.testkit.broker.SharedBrokers;
 import dev.topoxy.testkit.process.ChildJvm;
 import dev.topoxy.testkit.process.Shell;
+import dev.topoxy.testkit.process.Workspace;
 import dev.topoxy.testkit.proxy.ProxyProcess;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -127,7 +127,8 @@ class FalseAllClearIT {
         return shown(name)
                 .path("problems")
                 .valueStream()
-                .filter(problem -> !OF_BUSY_MACHINE.contains(problem.path("kind").asText()))
+                .filter(problem ->
+                        !OF_BUSY_MACHINE.contains(problem.path("kind").asText()))
                 .toList();
     }
 
@@ -178,11 +179,13 @@ class FalseAllClearIT {
 
             hangs = true;
             try {
-                await().atMost(Duration.ofMinutes(4)).pollInterval(Duration.ofSeconds(1)).until(() -> {
-                    assertThat(problems("splits")).isEmpty();
-                    assertThat(problems("current")).isEmpty();
-                    return !problems("stale").isEmpty();
-                });
+                await().atMost(Duration.ofMinutes(4))
+                        .pollInterval(Duration.ofSeconds(1))
+                        .until(() -> {
+                            assertThat(problems("splits")).isEmpty();
+                            assertThat(problems("current")).isEmpty();
+                            return !problems("stale").isEmpty();
+                        });
                 assertThat(problems("stale").get(0).path("title").asText()).contains(TABLE, "falling behind");
             } finally {
                 released.countDown();

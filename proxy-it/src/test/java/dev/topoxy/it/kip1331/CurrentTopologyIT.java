@@ -82,10 +82,8 @@ class CurrentTopologyIT {
                                 "audit", topics.products(), new StringSerializer(), new StringSerializer(), "as-text"));
         try (StreamsApp running = StreamsApp.start(stable);
                 Admin admin = Admin.create(Map.of("bootstrap.servers", proxy.bootstrap()))) {
-            await()
-                    .until(() -> NativeTopology.describe(admin, group).members().stream()
-                            .anyMatch(
-                                    member -> !member.assignment().activeTasks().isEmpty()));
+            await().until(() -> NativeTopology.describe(admin, group).members().stream()
+                    .anyMatch(member -> !member.assignment().activeTasks().isEmpty()));
             try (StreamsApp unused = StreamsApp.start(canary)) {
                 assertThat(NativeTopology.awaitAvailable(proxy.bootstrap(), group)
                                 .topologyDescription()

@@ -55,8 +55,7 @@ class RedeployIT {
             assertThat(described(admin)).contains("copy-0-step-0").doesNotContain("copy-0-step-1");
 
             try (StreamsApp after = StreamsApp.start(setup.withTopology(topics -> Topologies.wide(topics, 1, 2)))) {
-                Awaitility.await()
-                        .until(() -> described(admin).contains("copy-0-step-1"));
+                Awaitility.await().until(() -> described(admin).contains("copy-0-step-1"));
                 assertThat(after.failure()).isEmpty();
             }
         }

@@ -45,8 +45,7 @@ class StandbyReplicasIT {
                     StreamsApp one = StreamsApp.start(setup);
                     StreamsApp two = StreamsApp.start(setup)) {
                 one.produce(200);
-                Awaitility.await()
-                        .until(() -> standbyTasks(one) > 0 && standbyTasks(two) > 0);
+                Awaitility.await().until(() -> standbyTasks(one) > 0 && standbyTasks(two) > 0);
 
                 Awaitility.await()
                         .during(STABLE_TIME)

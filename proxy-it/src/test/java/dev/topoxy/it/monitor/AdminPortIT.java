@@ -65,9 +65,7 @@ class AdminPortIT {
                 Map.of("TOPOXY_LOG_FORMAT", "json"),
                 listen,
                 directory.resolve("proxy.log"));
-        Awaitility.await()
-                .ignoreExceptions()
-                .until(() -> get("clusters").statusCode() == 200);
+        Awaitility.await().ignoreExceptions().until(() -> get("clusters").statusCode() == 200);
     }
 
     @AfterEach

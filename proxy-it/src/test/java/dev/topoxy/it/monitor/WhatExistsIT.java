@@ -202,12 +202,11 @@ class WhatExistsIT {
             assertThatThrownBy(() -> consumer.poll(Duration.ofSeconds(30))).isInstanceOf(KafkaException.class);
         }
 
-        await()
-                .untilAsserted(() -> assertThat(new ShownApplication(adminPort, id)
-                                .list()
-                                .path("rejectedClients")
-                                .toString())
-                        .contains("consumer-" + id, "Group " + id + " is in use"));
+        await().untilAsserted(() -> assertThat(new ShownApplication(adminPort, id)
+                        .list()
+                        .path("rejectedClients")
+                        .toString())
+                .contains("consumer-" + id, "Group " + id + " is in use"));
     }
 
     private static Topology build(Consumer<StreamsBuilder> steps) {

@@ -32,7 +32,8 @@ class BlockingPluginIT {
     @Test
     void a_slow_plugin_does_not_delay_heartbeats() throws Exception {
         String group = "slow-but-alive";
-        Map<String, String> oneThread = Map.of("plugin.threads", "1", "plugin.queue", "1", "plugin.timeout.ms", "30000");
+        Map<String, String> oneThread =
+                Map.of("plugin.threads", "1", "plugin.queue", "1", "plugin.timeout.ms", "30000");
         try (RecordingPluginProxy proxy = RecordingPluginProxy.inFrontOf(cluster.bootstrap(), oneThread);
                 RawClient client = RawClient.connect(proxy.bootstrap());
                 Admin admin = cluster.admin()) {

@@ -123,8 +123,7 @@ class LostAssignmentIT {
     }
 
     private void awaitProcessedBy(String... instances) {
-        Awaitility.await()
-                .untilAsserted(() -> assertThat(processedBy.values()).containsExactlyInAnyOrder(instances));
+        Awaitility.await().untilAsserted(() -> assertThat(processedBy.values()).containsExactlyInAnyOrder(instances));
     }
 
     private StreamsApp start(RepairingProxy proxy, String instance) {

@@ -150,8 +150,7 @@ class AddressSettingsIT {
             write(host + ":" + advertised, "advertised", List.of(4711));
             try (ClientSockets sockets = ClientSockets.watch();
                     NumberedProducer producer = NumberedProducer.idempotent(host + ":" + advertised, "advertised", 1)) {
-                Awaitility.await()
-                        .until(() -> sockets.remotePorts().contains(advertised + 1 + 4711 % 61));
+                Awaitility.await().until(() -> sockets.remotePorts().contains(advertised + 1 + 4711 % 61));
                 producer.awaitProgress(1);
                 assertThat(sockets.remotePorts())
                         .doesNotContain(cluster.broker(4711).port("CLIENT"));

@@ -79,8 +79,7 @@ class DrainIT {
                 app.produce(10);
                 Awaitility.await().until(() -> processedRecords(app) > 0);
                 sidecar.terminate();
-                Awaitility.await()
-                        .until(() -> sidecar.logLines().stream().anyMatch(line -> line.contains("draining")));
+                Awaitility.await().until(() -> sidecar.logLines().stream().anyMatch(line -> line.contains("draining")));
             }
 
             assertThat(sidecar.exitCode()).isZero();
@@ -108,8 +107,7 @@ class DrainIT {
                 RawClient client = connectToNode(proxy)) {
             leaveFetchPending(client, topic);
             proxy.terminate();
-            Awaitility.await()
-                    .until(() -> proxy.logLines().stream().anyMatch(line -> line.contains("1 request left")));
+            Awaitility.await().until(() -> proxy.logLines().stream().anyMatch(line -> line.contains("1 request left")));
             proxy.terminate();
             assertThat(proxy.exitCode()).isEqualTo(128 + 15);
             assertThat(proxy.logLines()).last().asString().contains("Received SIGTERM again");

@@ -117,8 +117,7 @@ class NodePortsIT {
                 .setResources(List.of(new DescribeConfigsResource()
                         .setResourceType(ConfigResource.Type.BROKER.id())
                         .setResourceName(Integer.toString(id))));
-        DescribeConfigsResponseData response = await()
-                .ignoreExceptionsInstanceOf(IOException.class)
+        DescribeConfigsResponseData response = await().ignoreExceptionsInstanceOf(IOException.class)
                 .until(
                         () -> {
                             try (RawClient client = RawClient.connect(proxy.nodeAddress(id))) {

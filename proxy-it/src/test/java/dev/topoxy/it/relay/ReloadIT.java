@@ -106,8 +106,7 @@ class ReloadIT {
     }
 
     private void awaitLog(String text) {
-        await()
-                .untilAsserted(() -> assertThat(log()).contains(text));
+        await().untilAsserted(() -> assertThat(log()).contains(text));
     }
 
     private String log() throws IOException {
@@ -283,8 +282,7 @@ class ReloadIT {
                         + (100_000 + i) + "}\n";
                 mount(yaml(cluster("steady", 0, topology), cluster("leaving", 2, topology)));
                 int changes = i;
-                await()
-                        .until(() -> log().split("Applied the configuration", -1).length == changes + 1);
+                await().until(() -> log().split("Applied the configuration", -1).length == changes + 1);
             }
         }
         await().atMost(Duration.ofSeconds(60))

@@ -74,8 +74,7 @@ class VanishedPeersIT {
 
     private void awaitResponse() {
         Path response = directory.resolve("response");
-        Awaitility.await()
-                .until(() -> Files.exists(response) && Files.size(response) > 0);
+        Awaitility.await().until(() -> Files.exists(response) && Files.size(response) > 0);
     }
 
     private static void kill(Process client) {

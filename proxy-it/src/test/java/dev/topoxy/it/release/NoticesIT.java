@@ -2,9 +2,9 @@ package dev.topoxy.it.release;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.topoxy.testkit.process.Workspace;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.topoxy.testkit.process.Workspace;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -118,8 +118,7 @@ class BeforeLoginIT {
             new RawReporter(alice).push(metrics);
         }
 
-        await()
-                .untilAsserted(() -> assertThat(String.join("", forwarded)).contains("logged-in"));
+        await().untilAsserted(() -> assertThat(String.join("", forwarded)).contains("logged-in"));
         assertThat(String.join("", forwarded)).doesNotContain("stranger", "halfway");
     }
 }

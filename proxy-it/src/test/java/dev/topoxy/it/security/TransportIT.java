@@ -351,8 +351,7 @@ class TransportIT {
             load.start();
             Files.move(written, rotatedKeystore, StandardCopyOption.ATOMIC_MOVE);
             try {
-                await()
-                        .until(() -> certificateAt(rotatedPort).equals("CN=next"));
+                await().until(() -> certificateAt(rotatedPort).equals("CN=next"));
             } finally {
                 rotated.set(true);
                 load.join();

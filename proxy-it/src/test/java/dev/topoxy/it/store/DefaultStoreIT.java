@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import dev.topoxy.testkit.process.Workspace;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.topoxy.app.cli.Command;
 import dev.topoxy.app.cli.CommandException;
@@ -17,6 +16,7 @@ import dev.topoxy.testkit.broker.KafkaCluster;
 import dev.topoxy.testkit.broker.SharedBrokers;
 import dev.topoxy.testkit.client.RawClient;
 import dev.topoxy.testkit.client.RawMember;
+import dev.topoxy.testkit.process.Workspace;
 import dev.topoxy.testkit.proxy.ProxyProcess;
 import java.io.IOException;
 import java.net.URI;

@@ -138,7 +138,9 @@ class KafkaStoreFailuresIT {
                 StoreUnderTest store = StoreUnderTest.open(smallShare, listen, "store-renewed", tls)) {
             other.push("g", FIRST, description("p", 400));
             Awaitility.await().until(() -> store.knows("g"));
-            Awaitility.await().ignoreExceptions().until(() -> store.get("g", FIRST).isPresent());
+            Awaitility.await()
+                    .ignoreExceptions()
+                    .until(() -> store.get("g", FIRST).isPresent());
 
             SelfSigned.make(directory, "broker", "CN=broker", "ip:127.0.0.1");
             secured.restart();

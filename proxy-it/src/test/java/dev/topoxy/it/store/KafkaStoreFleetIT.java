@@ -165,9 +165,7 @@ class KafkaStoreFleetIT {
 
             int[] before = pushRequests();
             // No other push is requested during the next two heartbeats of each instance.
-            Awaitility.await()
-                    .during(Duration.ofSeconds(10))
-                    .until(() -> Arrays.equals(before, pushRequests()));
+            Awaitility.await().during(Duration.ofSeconds(10)).until(() -> Arrays.equals(before, pushRequests()));
             System.out.printf(
                     "%d applications received %d push requests, by application: %s%n",
                     APPLICATIONS, IntStream.of(before).sum(), Arrays.toString(before));

@@ -227,21 +227,16 @@ class KafkaStoreIT {
             for (int i = 0; i < 5; i++) {
                 one.push("g" + i, FIRST, description("p", 3));
             }
-            Awaitility.await()
-                    .until(() -> other.get("g4", FIRST).isPresent());
+            Awaitility.await().until(() -> other.get("g4", FIRST).isPresent());
             try (Admin admin = cluster.admin()) {
                 admin.deleteTopics(List.of("store-deleted")).all().get(30, TimeUnit.SECONDS);
             }
             Awaitility.await().until(() -> one.requestsPush("g0", FIRST));
             Awaitility.await().until(() -> other.requestsPush("g1", FIRST));
-            Awaitility.await()
-                    .untilAsserted(() -> assertThat(one.groups()).isZero());
+            Awaitility.await().untilAsserted(() -> assertThat(one.groups()).isZero());
 
-            Awaitility.await()
-                    .ignoreExceptions()
-                    .untilAsserted(() -> one.push("g0", FIRST, description("p", 3)));
-            Awaitility.await()
-                    .until(() -> other.get("g0", FIRST).isPresent());
+            Awaitility.await().ignoreExceptions().untilAsserted(() -> one.push("g0", FIRST, description("p", 3)));
+            Awaitility.await().until(() -> other.get("g0", FIRST).isPresent());
             assertThat(other.groups()).isEqualTo(1);
         }
     }
@@ -301,13 +296,11 @@ class KafkaStoreIT {
             one.push("dead", FIRST, description("p", 3));
             one.push("alive", FIRST, description("p", 3));
             Awaitility.await().until(() -> !one.requestsPush("alive", FIRST) && other.knows("alive"));
-            Awaitility.await()
-                    .pollInterval(Duration.ofMillis(200))
-                    .until(() -> {
-                        assertThat(one.requestsPush("alive", FIRST)).isFalse();
-                        assertThat(other.get("alive", FIRST)).isPresent();
-                        return other.get("dead", FIRST).isEmpty();
-                    });
+            Awaitility.await().pollInterval(Duration.ofMillis(200)).until(() -> {
+                assertThat(one.requestsPush("alive", FIRST)).isFalse();
+                assertThat(other.get("alive", FIRST)).isPresent();
+                return other.get("dead", FIRST).isEmpty();
+            });
             Awaitility.await()
                     .during(Duration.ofSeconds(8))
                     .pollInterval(Duration.ofMillis(200))

@@ -181,12 +181,10 @@ class KafkaStoreMemoryIT {
                         large.delete("g" + i);
                     }
                 }
-                Awaitility.await()
-                        .ignoreExceptions()
-                        .untilAsserted(() -> {
-                            assertThat(small.get(omitted, FIRST)).contains(description("p" + other, 20));
-                            assertThat(small.groups()).isEqualTo(1);
-                        });
+                Awaitility.await().ignoreExceptions().untilAsserted(() -> {
+                    assertThat(small.get(omitted, FIRST)).contains(description("p" + other, 20));
+                    assertThat(small.groups()).isEqualTo(1);
+                });
                 small.push(omitted, SECOND, description("other", 3));
                 assertThat(small.versions(omitted)).isEqualTo(2);
             }

@@ -108,8 +108,7 @@ class SharedStoreIT {
             Awaitility.await().until(() -> !running.knows("g"));
             running.push("g", SECOND, description("q", 3));
 
-            Awaitility.await()
-                    .until(() -> started.get("g", SECOND).isPresent());
+            Awaitility.await().until(() -> started.get("g", SECOND).isPresent());
             configured.push("later", FIRST, description("p", 3));
             assertThat(configured.get("g", FIRST)).contains(description("p", 3));
         }
@@ -227,8 +226,7 @@ class SharedStoreIT {
         try (FleetTransport other = fleet("other", echoed);
                 FleetTransport one = fleet("one", received)) {
             Awaitility.await().until(() -> one.send("own", new byte[1]) && received.contains("own"));
-            Awaitility.await()
-                    .until(() -> other.send("foreign", new byte[1]) && echoed.contains("foreign"));
+            Awaitility.await().until(() -> other.send("foreign", new byte[1]) && echoed.contains("foreign"));
             produce("shared-fleet", "old", "message");
 
             Awaitility.await().until(() -> received.contains("old"));

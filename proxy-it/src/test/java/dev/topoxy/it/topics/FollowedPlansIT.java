@@ -1,7 +1,5 @@
 package dev.topoxy.it.topics;
 
-import static dev.topoxy.testkit.topics.TopicChangePlatform.ask;
-import static dev.topoxy.testkit.topics.TopicChangePlatform.patiently;
 import static dev.topoxy.testkit.topics.Shape.Logic.COPY;
 import static dev.topoxy.testkit.topics.Shape.Logic.COUNT;
 import static dev.topoxy.testkit.topics.Shape.Logic.FOREIGN_KEY_JOIN;
@@ -20,6 +18,8 @@ import static dev.topoxy.testkit.topics.Shape.Source.MERGE;
 import static dev.topoxy.testkit.topics.Shape.Source.STREAM;
 import static dev.topoxy.testkit.topics.Shape.Source.TABLE;
 import static dev.topoxy.testkit.topics.Shape.Source.TWO_TOPICS;
+import static dev.topoxy.testkit.topics.TopicChangePlatform.ask;
+import static dev.topoxy.testkit.topics.TopicChangePlatform.patiently;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.topoxy.monitor.share.fleet.Mode;

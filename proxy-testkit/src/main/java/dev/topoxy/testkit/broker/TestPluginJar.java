@@ -40,10 +40,7 @@ public final class TestPluginJar {
 
     /** Returns a jar with one class of {@code proxy-testkit/src/main/plugin}. Compiles it if its source is newer. */
     public static synchronized Path built(String className, Path jar, String classPath) {
-        return built(
-                Workspace.kitFile("plugin").resolve(className.replace('.', '/') + ".java"),
-                jar,
-                classPath);
+        return built(Workspace.kitFile("plugin").resolve(className.replace('.', '/') + ".java"), jar, classPath);
     }
 
     /** Returns a jar with the class of a source file. Compiles it if its source is newer. */

@@ -24,11 +24,14 @@ public final class KafkaClients {
     public static Map<TopicPartition, Long> committedOffsets(Admin admin, String group)
             throws ExecutionException, InterruptedException {
         Map<TopicPartition, Long> offsets = new HashMap<>();
-        admin.listConsumerGroupOffsets(group).partitionsToOffsetAndMetadata().get().forEach((partition, committed) -> {
-            if (committed != null) {
-                offsets.put(partition, committed.offset());
-            }
-        });
+        admin.listConsumerGroupOffsets(group)
+                .partitionsToOffsetAndMetadata()
+                .get()
+                .forEach((partition, committed) -> {
+                    if (committed != null) {
+                        offsets.put(partition, committed.offset());
+                    }
+                });
         return offsets;
     }
 }

@@ -33,7 +33,8 @@ public class TestEnvironment implements AutoCloseable {
     }
 
     public void createTopic(String name, int partitions) {
-        createTopics(List.of(new NewTopic(name, partitions, (short) cluster.spec().replicationFactor())));
+        createTopics(
+                List.of(new NewTopic(name, partitions, (short) cluster.spec().replicationFactor())));
     }
 
     /** Creates topics, and waits until the leaders serve all partitions. */

@@ -55,7 +55,8 @@ public final class ForeignConsumer {
     }
 
     /** Starts an instance of the scene's application, with the scene's settings. It ends with the scene. */
-    public static ForeignConsumer start(Scene scene, int instance, Library library, String... topics) throws IOException {
+    public static ForeignConsumer start(Scene scene, int instance, Library library, String... topics)
+            throws IOException {
         List<String> command = new ArrayList<>(program(library));
         command.addAll(List.of(
                 scene.tap(instance).bootstrap(),

@@ -97,7 +97,9 @@ public final class Instance {
 
     public KafkaStreams.State state() {
         StreamsInstance current = running;
-        return current == null ? KafkaStreams.State.NOT_RUNNING : current.streams().state();
+        return current == null
+                ? KafkaStreams.State.NOT_RUNNING
+                : current.streams().state();
     }
 
     /** Ends the instance like {@code kill -9}: its connections close, and it sends nothing more. */

@@ -108,8 +108,7 @@ public final class Buildah {
     }
 
     private ChildJvm start(String name, String script) {
-        List<String> line =
-                List.of("env", "-C", Workspace.root().toString(), "sh", "-e", "-c", script);
+        List<String> line = List.of("env", "-C", Workspace.root().toString(), "sh", "-e", "-c", script);
         return ChildJvm.startScript(name, line, environment(), directory.resolve(name + ".log"));
     }
 }

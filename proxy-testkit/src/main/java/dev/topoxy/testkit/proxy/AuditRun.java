@@ -1,11 +1,11 @@
 package dev.topoxy.testkit.proxy;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.topoxy.app.json.JsonRecords;
 import dev.topoxy.app.Topoxy;
+import dev.topoxy.app.json.JsonRecords;
 import dev.topoxy.testkit.process.ChildJvm;
-import dev.topoxy.testkit.process.Workspace;
 import dev.topoxy.testkit.process.Cleanup;
+import dev.topoxy.testkit.process.Workspace;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

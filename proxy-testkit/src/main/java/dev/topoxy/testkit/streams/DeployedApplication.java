@@ -70,7 +70,8 @@ public record DeployedApplication(KafkaCluster cluster, StreamsApp.Setup setup) 
     }
 
     /** Starts a proxy that allows safe changes of all applications, on brokers that are not of release 4.2.0. */
-    public static ProxyProcess startProxy(String brokers, String name, Path directory, Duration timeout) throws IOException {
+    public static ProxyProcess startProxy(String brokers, String name, Path directory, Duration timeout)
+            throws IOException {
         return startProxy(
                 brokers,
                 name,
@@ -155,7 +156,8 @@ public record DeployedApplication(KafkaCluster cluster, StreamsApp.Setup setup) 
         return start(proxy, version, Map.of());
     }
 
-    public StreamsApp start(ProxyProcess proxy, Function<Topologies.Topics, Topology> version, Map<String, String> settings) {
+    public StreamsApp start(
+            ProxyProcess proxy, Function<Topologies.Topics, Topology> version, Map<String, String> settings) {
         return StreamsApp.start(setup(proxy, version, settings));
     }
 

@@ -60,7 +60,8 @@ public final class ShapeApp implements AutoCloseable {
 
     /** Writes the description of the topology to a file, and returns its path. */
     Path writeDescription() throws IOException {
-        return Files.writeString(directory.resolve(id + ".txt"), topology().describe().toString());
+        return Files.writeString(
+                directory.resolve(id + ".txt"), topology().describe().toString());
     }
 
     public void start() {
@@ -68,7 +69,9 @@ public final class ShapeApp implements AutoCloseable {
             Map<String, Object> all = new HashMap<>(StreamsInstance.STRING_SERDES);
             all.put("application.id", id);
             all.put("bootstrap.servers", bootstrap);
-            all.put("state.dir", directory.resolve("instance-" + instances.size()).toString());
+            all.put(
+                    "state.dir",
+                    directory.resolve("instance-" + instances.size()).toString());
             all.putAll(settings);
             StreamsInstance instance = new StreamsInstance(topology(), all, e -> {
                 failure = e;
@@ -116,7 +119,9 @@ public final class ShapeApp implements AutoCloseable {
     }
 
     private Stream<TopicPartition> assigned() {
-        return instances.stream().flatMap(StreamsInstance::activeTasks).flatMap(task -> task.topicPartitions().stream());
+        return instances.stream()
+                .flatMap(StreamsInstance::activeTasks)
+                .flatMap(task -> task.topicPartitions().stream());
     }
 
     public Map<String, String> results() {

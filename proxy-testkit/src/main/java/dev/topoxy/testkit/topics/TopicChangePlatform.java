@@ -64,7 +64,9 @@ public final class TopicChangePlatform extends TestEnvironment {
         };
         // A busy proxy may refuse the question.
         return patiently("an answer about " + topic)
-                .until(() -> ask(proxy, "topic", arguments), answer -> answer.output().matches("(?s)(\\{|Topic ).*"));
+                .until(
+                        () -> ask(proxy, "topic", arguments),
+                        answer -> answer.output().matches("(?s)(\\{|Topic ).*"));
     }
 
     static CommandResult askAboutProtocol(Proxy proxy, String application) {

@@ -77,7 +77,8 @@ public final class TwinTrial {
     }
 
     /** What has come of one change. {@code differences} counts the results that are not those of the twin. */
-    public record Outcome(String application, Shape shape, Change change, CommandResult answer, long differences, String failure) {
+    public record Outcome(
+            String application, Shape shape, Change change, CommandResult answer, long differences, String failure) {
         public boolean isHarmless() {
             return differences == 0 && failure.isEmpty();
         }
@@ -177,8 +178,9 @@ public final class TwinTrial {
         }
         String topic = app.topic(change.input);
         List<String> confirmed = new ArrayList<>();
-        for (JsonNode conditions :
-                askAboutGrowth(gateway, topic, target(change), List.of(), "json").json().findValues("conditions")) {
+        for (JsonNode conditions : askAboutGrowth(gateway, topic, target(change), List.of(), "json")
+                .json()
+                .findValues("conditions")) {
             conditions.forEach(each -> {
                 if (Conditions.holds(
                         app, each.path("name").asText(), each.path("statement").asText())) {

@@ -1,12 +1,12 @@
 package dev.topoxy.tools.bench;
 
-import dev.topoxy.testkit.process.Workspace;
 import dev.topoxy.app.testkit.FreePorts;
 import dev.topoxy.testkit.broker.BrokerSasl;
 import dev.topoxy.testkit.broker.ClusterSpec;
 import dev.topoxy.testkit.broker.KafkaArtifacts;
 import dev.topoxy.testkit.broker.KafkaCluster;
 import dev.topoxy.testkit.client.RawClient;
+import dev.topoxy.testkit.process.Workspace;
 import dev.topoxy.testkit.proxy.ImageRuntime;
 import dev.topoxy.testkit.proxy.ProxyProcess;
 import java.io.IOException;

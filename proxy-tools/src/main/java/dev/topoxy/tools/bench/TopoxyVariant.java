@@ -1,7 +1,7 @@
 package dev.topoxy.tools.bench;
 
-import dev.topoxy.testkit.process.Workspace;
 import dev.topoxy.app.testkit.FreePorts;
+import dev.topoxy.testkit.process.Workspace;
 import dev.topoxy.testkit.proxy.ImageRuntime;
 import dev.topoxy.testkit.proxy.ProxyProcess;
 import java.nio.file.Path;

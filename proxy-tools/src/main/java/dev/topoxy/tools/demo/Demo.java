@@ -32,8 +32,7 @@ final class Demo {
     private static final int PARTITIONS = 4;
     private static final String SHOP = "shop";
     private static final String INVOICES = "invoices";
-    private static final Path EXAMPLES =
-            Workspace.root().resolve("examples").resolve("shop");
+    private static final Path EXAMPLES = Workspace.root().resolve("examples").resolve("shop");
 
     /** Relative to the root of the repository, in which {@code ./demo} starts this class. */
     private static final String RESOURCES = "proxy-app/src/main/resources";

@@ -163,7 +163,8 @@ final class Day {
         for (Claim claim : claims) {
             try {
                 awaitClaim(claim, view, facts, start);
-                times.add(claim.name() + " after " + Duration.between(start, Instant.now()).toSeconds() + " s");
+                times.add(claim.name() + " after "
+                        + Duration.between(start, Instant.now()).toSeconds() + " s");
             } catch (AssertionError | RuntimeException e) {
                 log.mismatch(Instant.now(), subject, "lacks " + claim.name(), "After \"" + step + "\": " + e);
             }
@@ -216,7 +217,9 @@ final class Day {
             feed.close();
             sideBySide(clients.stream().<Story>map(client -> client::close).toList());
         } finally {
-            sideBySide(views.values().stream().<Story>map(view -> view::saveAnswers).toList());
+            sideBySide(views.values().stream()
+                    .<Story>map(view -> view::saveAnswers)
+                    .toList());
             stories.shutdownNow();
             environment.close();
         }

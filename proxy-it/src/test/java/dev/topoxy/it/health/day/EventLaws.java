@@ -79,7 +79,8 @@ final class EventLaws {
 
     /** A bad version goes on until the next one runs, however long the start of that one takes. */
     private Stream<Period> periodsOf(Fault fault) {
-        return Stream.concat(Stream.of(fault.period()), deploymentAfter(fault, fault.period().until()).stream());
+        return Stream.concat(
+                Stream.of(fault.period()), deploymentAfter(fault, fault.period().until()).stream());
     }
 
     /** Returns the start of the first version that was deployed at or after a time, if the fault is a bad version. */

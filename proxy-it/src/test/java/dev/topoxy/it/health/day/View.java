@@ -116,7 +116,8 @@ final class View {
     /** Returns the JSON that a command prints, whatever its exit code. Throws an {@link AssertionError} without any. */
     JsonNode command(String name, String... options) {
         CommandResult result = proxy.run(
-                name, Stream.concat(Stream.of(options), Stream.of("--format=json")).toList());
+                name,
+                Stream.concat(Stream.of(options), Stream.of("--format=json")).toList());
         try {
             return result.json();
         } catch (UncheckedIOException e) {

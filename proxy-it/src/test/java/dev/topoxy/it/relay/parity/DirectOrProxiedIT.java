@@ -558,7 +558,8 @@ class DirectOrProxiedIT {
     }
 
     private void assertReported(String cluster, Fault.Report report) throws Exception {
-        FaultStage.awaitThat(report.kind() + " in the metrics of " + cluster, () -> problems(cluster, report.kind()) > 0);
+        FaultStage.awaitThat(
+                report.kind() + " in the metrics of " + cluster, () -> problems(cluster, report.kind()) > 0);
         HttpResponse<String> readiness = setup.readiness();
         assertThat(readiness.statusCode()).isEqualTo(200);
         assertThat(readiness.body())

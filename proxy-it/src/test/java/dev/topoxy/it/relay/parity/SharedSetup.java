@@ -191,7 +191,8 @@ final class SharedSetup {
                 fault.twoNodes ? Map.of(0, List.of(NODE), 1, List.of(SECOND_NODE)) : onFirst);
     }
 
-    private static void create(@Nullable TestEnvironment environment, List<String> names, Map<Integer, List<Integer>> replicas)
+    private static void create(
+            @Nullable TestEnvironment environment, List<String> names, Map<Integer, List<Integer>> replicas)
             throws Exception {
         List<NewTopic> topics =
                 names.stream().map(name -> new NewTopic(name, replicas)).toList();
