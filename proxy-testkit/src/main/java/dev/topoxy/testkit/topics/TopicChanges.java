@@ -168,7 +168,7 @@ public final class TopicChanges {
                     app -> remember(app.other().groupByKey(), seen()).merge(app.in())));
 
     /** A change of a topic, whose name is given without the application id and the hyphen before it. */
-    record Change(String topic, boolean isDeletion, Outcome withClassic, Outcome withStreams) {}
+    public record Change(String topic, boolean isDeletion, Outcome withClassic, Outcome withStreams) {}
 
     public record Case(String name, Change raise, Change delete, Function<App, KStream<String, String>> logic) {
 
