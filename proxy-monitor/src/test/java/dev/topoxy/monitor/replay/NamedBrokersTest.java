@@ -41,6 +41,21 @@ class NamedBrokersTest {
         assertThat(story(tape)).contains("Brokers 1 (kafka-1:9092) and 2 (kafka-2:9092) are down");
     }
 
+    @Test
+    void a_broker_that_was_killed_is_named_within_a_minute() {
+        Tape tape = Tape.named("killed-broker");
+        long killed = tape.recording().marks(Mark.Fault.class).get(0).at();
+        Set<Kind> found = EnumSet.noneOf(Kind.class);
+
+        Replay.playUntil(
+                killed + 60_000,
+                tape,
+                Plan.asRecorded(tape),
+                shown -> shown.alarms().forEach(each -> found.add(each.kind())));
+
+        assertThat(found).containsExactly(Kind.BROKER_UNAVAILABLE);
+    }
+
     @ParameterizedTest
     @ValueSource(
             strings = {
