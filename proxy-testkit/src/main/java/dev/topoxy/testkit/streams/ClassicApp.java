@@ -4,7 +4,6 @@ import dev.topoxy.testkit.broker.KafkaArtifacts;
 import dev.topoxy.testkit.process.ChildJvm;
 import dev.topoxy.testkit.process.Cleanup;
 import dev.topoxy.testkit.process.Workspace;
-import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -99,11 +98,7 @@ public final class ClassicApp implements AutoCloseable {
         settings.forEach((name, value) -> args.add(name + "=" + value));
         return ChildJvm.start(new ChildJvm.Command(
                 setup.applicationId + " (Streams " + setup.version + ")",
-                String.join(
-                        File.pathSeparator,
-                        KafkaArtifacts.streamsClassPath(setup.version),
-                        StreamsAppProcess.locationOf(ClassicAppMain.class),
-                        StreamsAppProcess.locationOf(setup.topology)),
+                StreamsAppProcess.classPath(setup.version, setup.topology),
                 ChildJvm.shortLived(
                         "-Xmx128m", "-Dlog4j2.configurationFile=" + Workspace.kafkaFile("log4j2.properties")),
                 ClassicAppMain.class.getName(),

@@ -70,11 +70,7 @@ public final class StreamsAppProcess implements AutoCloseable {
         settings.forEach((name, value) -> args.add(name + "=" + value));
         ChildJvm jvm = ChildJvm.start(new ChildJvm.Command(
                 applicationId + " (Streams " + version + ")",
-                String.join(
-                        File.pathSeparator,
-                        KafkaArtifacts.streamsClassPath(version),
-                        locationOf(StreamsAppMain.class),
-                        locationOf(Topologies.class)),
+                classPath(version, Topologies.class),
                 ChildJvm.shortLived(
                         "-Xmx256m", "-Dlog4j2.configurationFile=" + Workspace.kafkaFile("log4j2.properties")),
                 StreamsAppMain.class.getName(),
@@ -101,7 +97,16 @@ public final class StreamsAppProcess implements AutoCloseable {
         }
     }
 
-    public static String locationOf(Class<?> type) {
+    /** Returns the class path for a child JVM with a release of Kafka Streams, the test kit, and an application. */
+    public static String classPath(String version, Class<?> application) {
+        return String.join(
+                File.pathSeparator,
+                KafkaArtifacts.streamsClassPath(version),
+                locationOf(StreamsAppMain.class),
+                locationOf(application));
+    }
+
+    private static String locationOf(Class<?> type) {
         try {
             return Path.of(type.getProtectionDomain()
                             .getCodeSource()

@@ -2,11 +2,9 @@ package dev.topoxy.it.relay.parity;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.topoxy.testkit.broker.KafkaArtifacts;
 import dev.topoxy.testkit.process.ChildJvm;
 import dev.topoxy.testkit.process.Workspace;
 import dev.topoxy.testkit.streams.StreamsAppProcess;
-import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,9 +21,7 @@ record Closing(Duration directly, Duration proxied, boolean wasAskedForMetrics) 
         Path directory = stage.newDirectory();
         try (ChildJvm jvm = ChildJvm.start(new ChildJvm.Command(
                 "Streams " + version,
-                KafkaArtifacts.streamsClassPath(version)
-                        + File.pathSeparator
-                        + StreamsAppProcess.locationOf(ClosingMain.class),
+                StreamsAppProcess.classPath(version, ClosingMain.class),
                 ChildJvm.shortLived(
                         "-Xmx192m", "-Dlog4j2.configurationFile=" + Workspace.kafkaFile("log4j2.properties")),
                 ClosingMain.class.getName(),
