@@ -213,6 +213,8 @@ class TlsRenewalIT {
     private ClusterSpec spec() {
         return ClusterSpec.of(KafkaArtifacts.V4_3)
                 .withFastHeartbeats()
+                // Otherwise a restarted broker cannot register until its previous session has expired.
+                .withProperty("controlled.shutdown.enable", "true")
                 .withProperty("listener.security.protocol.map", "CONTROLLER:PLAINTEXT,INTERNAL:PLAINTEXT,CLIENT:SSL")
                 .withProperty("ssl.client.auth", "required")
                 .withProperty(
