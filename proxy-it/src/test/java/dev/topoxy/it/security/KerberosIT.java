@@ -84,6 +84,7 @@ class KerberosIT {
         realm.addKey(PROXY_PRINCIPAL, BROKER_PRINCIPAL);
         Files.writeString(directory.resolve("hosts"), "127.0.0.1 broker1 localhost alias\n");
         cluster = KafkaCluster.start(ClusterSpec.of(KafkaArtifacts.V4_3)
+                .withFastHeartbeats()
                 .withListener(PROXIED)
                 .withSasl(new BrokerSasl(Map.of(), Map.of(), Set.of(SUPER_USER)))
                 .withProperty(
