@@ -82,7 +82,7 @@ final class SecuredTargets implements AutoCloseable {
             sasl = sasl.withPlainUser(each.user(), each.password()).withScramUser(each.user(), each.password());
         }
         sasl = new BrokerSasl(sasl.plain(), sasl.scram(), Set.of("admin", AclCase.SUPER_USER.user()));
-        return ClusterSpec.of(version).withSasl(sasl);
+        return ClusterSpec.of(version).withSasl(sasl).withFastHeartbeats();
     }
 
     SecuredTarget reference() {
