@@ -62,6 +62,8 @@ class RotatedCredentialsIT {
         String oauth = "listener.name.client.oauthbearer.";
         cluster = KafkaCluster.start(ClusterSpec.of(KafkaArtifacts.V4_3)
                 .withFastHeartbeats()
+                // Otherwise a restarted broker cannot register until its previous session has expired.
+                .withProperty("controlled.shutdown.enable", "true")
                 .withSasl(new BrokerSasl(
                         Map.of(),
                         Map.of("shop", OLD, "store", OLD),
