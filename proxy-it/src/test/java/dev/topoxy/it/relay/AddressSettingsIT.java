@@ -26,9 +26,11 @@ import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ListGroupsOptions;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.admin.QuorumInfo;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.Node;
+import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.message.FindCoordinatorRequestData;
 import org.apache.kafka.common.message.FindCoordinatorResponseData;
 import org.apache.kafka.common.serialization.IntegerSerializer;
@@ -37,7 +39,7 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests configured broker ports, and a proxy whose advertised address differs from its listener. */
+/** Tests the ports of the nodes, also after a restart, and a proxy whose advertised address differs from its listener. */
 class AddressSettingsIT {
 
     private static final String NO_PORT = "topoxy-has-no-port-for-node-4711.invalid";
@@ -160,6 +162,39 @@ class AddressSettingsIT {
                 link.close();
             }
         }
+    }
+
+    @Test
+    void each_port_leads_to_its_node_immediately_after_a_restart() throws Exception {
+        try (CheckedProxy proxy = CheckedProxy.inFrontOf(cluster.bootstrap(), "node-ports")) {
+            for (int id : new int[] {4711, 5, 1}) {
+                NodePortsIT.assertPortLeadsToNode(proxy, id, "");
+            }
+            try (Admin admin = Admin.create(Map.of("bootstrap.servers", proxy.bootstrap()))) {
+                admin.describeCluster().nodes().get(30, TimeUnit.SECONDS);
+
+                proxy.kill9();
+                proxy.restart();
+
+                assertPortsLeadToNodes(admin);
+                QuorumInfo quorum = admin.describeMetadataQuorum().quorumInfo().get(30, TimeUnit.SECONDS);
+                assertThat(quorum.voters()).isNotEmpty();
+                assertThat(quorum.nodes().values())
+                        .allSatisfy(node -> assertThat(node.endpoints()).isEmpty());
+            }
+        }
+    }
+
+    private static void assertPortsLeadToNodes(Admin admin) throws Exception {
+        List<Integer> ids = ThreeBrokers.IDS;
+        List<ConfigResource> nodes = ids.stream()
+                .map(id -> new ConfigResource(ConfigResource.Type.BROKER, id.toString()))
+                .toList();
+        assertThat(admin.describeConfigs(nodes).all().get(60, TimeUnit.SECONDS)).hasSize(ids.size());
+        assertThat(admin.describeLogDirs(ids).allDescriptions().get(60, TimeUnit.SECONDS))
+                .hasSize(ids.size());
+        admin.listGroups().all().get(60, TimeUnit.SECONDS);
+        admin.listTransactions().all().get(60, TimeUnit.SECONDS);
     }
 
     private String yaml(int port, String ports) {

@@ -9,16 +9,11 @@ import dev.topoxy.testkit.broker.ClusterSpec;
 import dev.topoxy.testkit.broker.KafkaArtifacts;
 import dev.topoxy.testkit.broker.KafkaCluster;
 import dev.topoxy.testkit.broker.SharedBrokers;
-import dev.topoxy.testkit.broker.ThreeBrokers;
 import dev.topoxy.testkit.client.RawClient;
 import dev.topoxy.testkit.proxy.CheckedProxy;
 import dev.topoxy.testkit.proxy.CommandScreen;
 import java.io.IOException;
 import java.util.List;
-import java.util.Map;
-import java.util.concurrent.TimeUnit;
-import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.QuorumInfo;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.message.DescribeConfigsRequestData;
 import org.apache.kafka.common.message.DescribeConfigsRequestData.DescribeConfigsResource;
@@ -27,30 +22,8 @@ import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.Test;
 
-/** Tests clients that know the ports of the nodes when the proxy restarts. */
+/** Tests the ports of nodes that require authentication. {@link AddressSettingsIT} tests those of other nodes. */
 class NodePortsIT {
-
-    @Test
-    void each_port_leads_to_its_node_immediately_after_a_restart() throws Exception {
-        KafkaCluster cluster = ThreeBrokers.steadyCluster();
-        try (CheckedProxy proxy = CheckedProxy.inFrontOf(cluster.bootstrap(), "node-ports")) {
-            for (int id : new int[] {4711, 5, 1}) {
-                assertPortLeadsToNode(proxy, id, "");
-            }
-            try (Admin admin = Admin.create(Map.of("bootstrap.servers", proxy.bootstrap()))) {
-                admin.describeCluster().nodes().get(30, TimeUnit.SECONDS);
-
-                proxy.kill9();
-                proxy.restart();
-
-                assertPortsLeadToNodes(admin);
-                QuorumInfo quorum = admin.describeMetadataQuorum().quorumInfo().get(30, TimeUnit.SECONDS);
-                assertThat(quorum.voters()).isNotEmpty();
-                assertThat(quorum.nodes().values())
-                        .allSatisfy(node -> assertThat(node.endpoints()).isEmpty());
-            }
-        }
-    }
 
     /** The proxy cannot query these brokers before a client has logged in. */
     @Test
@@ -99,20 +72,8 @@ class NodePortsIT {
                 .endsWith("exit 1");
     }
 
-    private static void assertPortsLeadToNodes(Admin admin) throws Exception {
-        List<Integer> ids = ThreeBrokers.IDS;
-        List<ConfigResource> nodes = ids.stream()
-                .map(id -> new ConfigResource(ConfigResource.Type.BROKER, id.toString()))
-                .toList();
-        assertThat(admin.describeConfigs(nodes).all().get(60, TimeUnit.SECONDS)).hasSize(ids.size());
-        assertThat(admin.describeLogDirs(ids).allDescriptions().get(60, TimeUnit.SECONDS))
-                .hasSize(ids.size());
-        admin.listGroups().all().get(60, TimeUnit.SECONDS);
-        admin.listTransactions().all().get(60, TimeUnit.SECONDS);
-    }
-
     /** Reconnects as a client does until there is a response, which must come from this node. */
-    private static void assertPortLeadsToNode(CheckedProxy proxy, int id, String password) {
+    static void assertPortLeadsToNode(CheckedProxy proxy, int id, String password) {
         DescribeConfigsRequestData request = new DescribeConfigsRequestData()
                 .setResources(List.of(new DescribeConfigsResource()
                         .setResourceType(ConfigResource.Type.BROKER.id())
