@@ -12,16 +12,19 @@ import dev.topoxy.testkit.proxy.CheckedProxy;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
 import org.awaitility.Awaitility;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Tests clients of a cluster while partition leaders change. */
+/** Tests clients of a cluster while partition leaders change, and while a broker joins. */
 class ThreeBrokersIT {
 
     private static final int PARTITIONS = 3;
@@ -31,8 +34,8 @@ class ThreeBrokersIT {
 
     private final KafkaCluster cluster = ThreeBrokers.cluster();
 
-    @AfterAll
-    static void restore() {
+    @AfterEach
+    void restore() {
         ThreeBrokers.restoreAll();
     }
 
@@ -69,6 +72,41 @@ class ThreeBrokersIT {
                     .doesNotContainAnyElementsOf(brokerPorts());
             assertDirectConnectionsAreDetected(sockets);
         }
+    }
+
+    @Test
+    void a_new_broker_is_reachable_without_restarting_the_proxy() throws Exception {
+        try (Admin direct = cluster.admin()) {
+            cluster.broker(4711).stop();
+            awaitNodes(direct, Set.of(1, 5));
+            try (CheckedProxy proxy = CheckedProxy.inFrontOf(cluster.bootstrap(), "new-broker");
+                    Admin admin = Admin.create(Map.of("bootstrap.servers", proxy.bootstrap()))) {
+                awaitNodes(admin, Set.of(1, 5));
+
+                cluster.restart(cluster.broker(4711));
+
+                awaitNodes(admin, Set.of(1, 5, 4711));
+                admin.createTopics(List.of(new NewTopic("joined", Map.of(0, List.of(4711)))))
+                        .all()
+                        .get(30, TimeUnit.SECONDS);
+                try (ClientSockets sockets = ClientSockets.watch();
+                        NumberedProducer producer = NumberedProducer.idempotent(proxy.bootstrap(), "joined", 1)) {
+                    producer.awaitProgress(10);
+                    int port = Integer.parseInt(proxy.nodeAddress(4711).split(":", -1)[1]);
+                    Awaitility.await().until(() -> sockets.remotePorts().contains(port));
+                    producer.stop();
+                }
+            }
+        }
+    }
+
+    private static void awaitNodes(Admin admin, Set<Integer> expected) {
+        Awaitility.await()
+                .ignoreExceptions()
+                .until(() -> admin.describeCluster().nodes().get(10, TimeUnit.SECONDS).stream()
+                        .map(Node::id)
+                        .collect(Collectors.toSet())
+                        .equals(expected));
     }
 
     private void moveAndKillLeaders(CheckedProxy proxy, Runnable progress) throws Exception {
