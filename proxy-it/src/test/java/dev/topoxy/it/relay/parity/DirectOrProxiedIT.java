@@ -174,13 +174,6 @@ class DirectOrProxiedIT {
                             return next;
                         })
                         .withKafkaStore(),
-                new Fault("the old cluster goes silent, and its name is switched", stage -> {
-                            Producers running = failOver(stage);
-                            stage.awaitFailover(running);
-                            return running;
-                        })
-                        .withKafkaStore()
-                        .endsIn(Outcome.BOTH_CLUSTERS),
                 new Fault(
                                 "the bootstrap address is switched to a cluster with the same id, and a client starts",
                                 DirectOrProxiedIT::startAfterSwitch)
@@ -379,7 +372,16 @@ class DirectOrProxiedIT {
                 new Fault("an application closes", DirectOrProxiedIT::closeEachVersion)
                         .allAt(OLD)
                         .monitored()
-                        .timed());
+                        .timed(),
+                // This row waits longest for timeouts. It is the last one, so that the doctors and the timed row do not
+                // wait for it.
+                new Fault("the old cluster goes silent, and its name is switched", stage -> {
+                            Producers running = failOver(stage);
+                            stage.awaitFailover(running);
+                            return running;
+                        })
+                        .withKafkaStore()
+                        .endsIn(Outcome.BOTH_CLUSTERS));
     }
 
     private static Producers closeEachVersion(FaultStage stage) throws Exception {
@@ -514,8 +516,7 @@ class DirectOrProxiedIT {
                 play(stage);
                 return null;
             });
-            // One doctor runs at a time, after the rows above have ended, so that it does not slow down their
-            // failovers.
+            // One doctor runs at a time, after the rows above have ended, so that it does not slow them down.
             return DynamicTest.dynamicTest(name, () -> {
                 try (stage) {
                     played.get();
