@@ -110,6 +110,8 @@ class ExhaustionIT {
                     client.apiVersions(API_VERSIONS);
                 }
                 assertThat(lines(proxy)).noneMatch(line -> line.contains("Too many open files"));
+                // A graceful stop would wait for the unanswered requests until its deadline.
+                proxy.kill9();
             }
         } finally {
             for (Socket socket : waiting) {
