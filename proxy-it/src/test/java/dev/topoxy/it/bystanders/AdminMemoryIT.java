@@ -43,14 +43,21 @@ class AdminMemoryIT {
     private final HttpClient http = HttpClient.newHttpClient();
     private final String admin = "127.0.0.1:" + FreePorts.consecutive(1);
     private ServerSocket broker;
-    private ProxyProcess proxy;
 
     @TempDir
     Path directory;
 
     @BeforeEach
-    void start() throws Exception {
+    void openBrokerPort() throws IOException {
         broker = new ServerSocket(0, 0, InetAddress.getLoopbackAddress());
+    }
+
+    @AfterEach
+    void closeBrokerPort() throws IOException {
+        broker.close();
+    }
+
+    private ProxyProcess startProxy() throws Exception {
         Path stored = directory.resolve("stored");
         store(stored);
         String listen = "127.0.0.1:" + FreePorts.consecutive(ProxyProcess.PORTS);
@@ -65,13 +72,7 @@ class AdminMemoryIT {
                           group.streams.topology.description.class: file
                           plugin.config: {directory: "%s"}
                     """.formatted(admin, broker.getLocalPort(), listen, stored));
-        proxy = ProxyProcess.withSmallHeap(config, listen, directory.resolve("proxy.log"));
-    }
-
-    @AfterEach
-    void stop() throws IOException {
-        proxy.close();
-        broker.close();
+        return ProxyProcess.withSmallHeap(config, listen, directory.resolve("proxy.log"));
     }
 
     /** Returns a description of 350 KB, the default size limit. */
@@ -111,7 +112,7 @@ class AdminMemoryIT {
         return HttpRequest.newBuilder(URI.create("http://" + admin + path)).build();
     }
 
-    private void assertAlive() throws IOException, InterruptedException {
+    private void assertAlive(ProxyProcess proxy) throws IOException, InterruptedException {
         assertThat(proxy.jvm().isAlive()).as("proxy is running").isTrue();
         assertThat(get("/livez").statusCode()).isEqualTo(200);
     }
@@ -150,46 +151,54 @@ class AdminMemoryIT {
 
     @Test
     void large_responses_of_the_admin_port_do_not_stop_the_proxy() throws Exception {
-        String groups = "/api/v1/clusters/main/groups";
-        assertThat(get(groups).body()).contains("\"total\":" + GROUPS);
-        assertThat(get(groups + "?search=store-40").body()).contains("\"total\":" + GROUPS);
-        assertThat(get("/api/v1/clusters/main/topics/orders").body()).contains("large-" + (GROUPS - 1));
-        assertThat(get(groups + "/large-0/topology.txt").body()).contains(name(1, 3_899));
-        assertThat(get(groups + "/large-0/topology").statusCode()).isEqualTo(200);
-        assertAlive();
+        ProxyProcess proxy = startProxy();
+        try {
+            String groups = "/api/v1/clusters/main/groups";
+            assertThat(get(groups).body()).contains("\"total\":" + GROUPS);
+            assertThat(get(groups + "?search=store-40").body()).contains("\"total\":" + GROUPS);
+            assertThat(get("/api/v1/clusters/main/topics/orders").body()).contains("large-" + (GROUPS - 1));
+            assertThat(get(groups + "/large-0/topology.txt").body()).contains(name(1, 3_899));
+            assertThat(get(groups + "/large-0/topology").statusCode()).isEqualTo(200);
+            assertAlive(proxy);
 
-        requestAtOnce(groups, 0, GROUPS / 2);
-        requestAtOnce(groups, GROUPS / 2, GROUPS);
-        assertAlive();
-        assertThat(get(groups + "/large-3/topology.txt").statusCode())
-                .as("memory after the requests")
-                .isEqualTo(200);
-        HttpResponse<String> drawing = get(groups + "/large-0/drawing");
-        assertThat(drawing.statusCode()).isEqualTo(503);
-        assertThat(drawing.body()).contains("Raise -Xmx");
+            requestAtOnce(groups, 0, GROUPS / 2);
+            requestAtOnce(groups, GROUPS / 2, GROUPS);
+            assertAlive(proxy);
+            assertThat(get(groups + "/large-3/topology.txt").statusCode())
+                    .as("memory after the requests")
+                    .isEqualTo(200);
+            HttpResponse<String> drawing = get(groups + "/large-0/drawing");
+            assertThat(drawing.statusCode()).isEqualTo(503);
+            assertThat(drawing.body()).contains("Raise -Xmx");
+        } finally {
+            proxy.kill9();
+        }
     }
 
     @Test
     void no_client_is_accepted_if_the_admin_port_is_in_use() throws Exception {
-        String listen = "127.0.0.1:" + FreePorts.consecutive(ProxyProcess.PORTS);
-        Path log = directory.resolve("second.log");
-        Process second = new ProcessBuilder(
-                        Workspace.distribution().resolve("bin/topoxy").toString(),
-                        "--bootstrap-servers",
-                        "127.0.0.1:" + broker.getLocalPort(),
-                        "--listen",
-                        listen,
-                        "--admin-listen",
-                        admin)
-                .redirectErrorStream(true)
-                .redirectOutput(log.toFile())
-                .start();
-        boolean accepted = false;
-        while (second.isAlive()) {
-            accepted |= accepts(listen);
+        try (ServerSocket occupant = new ServerSocket(0, 0, InetAddress.getByName("127.0.0.1"))) {
+            String listen = "127.0.0.1:" + FreePorts.consecutive(ProxyProcess.PORTS);
+            String taken = "127.0.0.1:" + occupant.getLocalPort();
+            Path log = directory.resolve("proxy.log");
+            Process proxy = new ProcessBuilder(
+                            Workspace.distribution().resolve("bin/topoxy").toString(),
+                            "--bootstrap-servers",
+                            "127.0.0.1:" + broker.getLocalPort(),
+                            "--listen",
+                            listen,
+                            "--admin-listen",
+                            taken)
+                    .redirectErrorStream(true)
+                    .redirectOutput(log.toFile())
+                    .start();
+            boolean accepted = false;
+            while (proxy.isAlive()) {
+                accepted |= accepts(listen);
+            }
+            assertThat(Files.readString(log)).contains("the admin server cannot listen on " + taken);
+            assertThat(accepted).as("a client was accepted").isFalse();
         }
-        assertThat(Files.readString(log)).contains("the admin server cannot listen on " + admin);
-        assertThat(accepted).as("a client was accepted").isFalse();
     }
 
     private static boolean accepts(String address) throws InterruptedException {
