@@ -157,7 +157,8 @@ class KafkaStoreFailuresIT {
             cluster.broker().kill9();
             try (StoreUnderTest store = StoreUnderTest.open(cluster.bootstrap(), "t", "start.timeout.ms", "500")) {
                 assertThat(store.requestsPush("g", FIRST)).isFalse();
-                cluster.restart(cluster.broker());
+                // A restarted broker would first wait for the session of the killed one to expire.
+                cluster.replace();
                 Awaitility.await().until(() -> store.requestsPush("g", FIRST));
                 pushUntilStored(store, "g");
                 assertThat(store.get("g", FIRST)).isPresent();
