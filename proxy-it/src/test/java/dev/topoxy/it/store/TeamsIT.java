@@ -77,6 +77,7 @@ class TeamsIT {
     @BeforeAll
     static void startBroker() {
         cluster = KafkaCluster.start(ClusterSpec.of(KafkaArtifacts.V4_3)
+                .withFastHeartbeats()
                 .withSasl(BrokerSasl.withAdmin().withPlainUser("red", "red").withPlainUser("viewer", "viewer")));
         trusted = cluster.bootstrap(KafkaBroker.INTERNAL);
     }
