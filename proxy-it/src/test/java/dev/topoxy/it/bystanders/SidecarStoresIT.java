@@ -48,6 +48,7 @@ class SidecarStoresIT {
     @Test
     void an_application_works_with_a_wrong_store_password_and_is_described_once_that_is_corrected() throws Exception {
         KafkaCluster cluster = SharedBrokers.of(ClusterSpec.of(KafkaArtifacts.V4_3)
+                .withFastHeartbeats()
                 .withSasl(BrokerSasl.withAdmin().withPlainUser("topoxy", "rotated")));
         Map<String, String> environment =
                 Map.of("TOPOXY_CONFIG", """
