@@ -52,6 +52,7 @@ class MetricsOfferIT {
     void a_broker_that_collects_metrics_itself_gets_them_and_the_proxy_reads_along() throws Exception {
         String plugin = "dev.topoxy.testplugin.MetricsReceiver";
         ClusterSpec withReceiver = ClusterSpec.of(TelemetryBroker.VERSION)
+                .withFastHeartbeats()
                 .withProperty("metric.reporters", plugin)
                 .withJar(TestPluginJar.built(
                         plugin,
