@@ -39,6 +39,7 @@ class DeploymentMembersIT {
     private static final Map<String, String> EXACTLY_ONCE = Map.of("processing.guarantee", "exactly_once_v2");
 
     private final KafkaCluster cluster = KafkaCluster.start(ClusterSpec.of(KafkaArtifacts.V4_4)
+            .withFastHeartbeats()
             .withProperty("group.streams.min.session.timeout.ms", "12000")
             .withProperty("group.streams.session.timeout.ms", "12000"));
     private final Path directory;
@@ -103,8 +104,10 @@ class DeploymentMembersIT {
     }
 
     @Test
-    void two_new_versions_run_one_after_the_other() {
+    void two_new_versions_run_one_after_the_other() throws Exception {
         DeployedApplication application = DeployedApplication.create(cluster, "two-versions", EXACTLY_ONCE);
+        // Kafka's default. With faster heartbeats, the first new version is stored in time for the second to be refused.
+        application.setHeartbeatInterval(Duration.ofSeconds(5));
         try (OrderLoad orders = new OrderLoad(application);
                 StreamsApp old = application.start(proxy, Topologies::orders);
                 StreamsApp one = application.start(proxy, Topologies::ordersAndReturns);

@@ -112,8 +112,17 @@ public record DeployedApplication(KafkaCluster cluster, StreamsApp.Setup setup) 
 
     /** Gives this group another session timeout than the broker's. */
     public void setSessionTimeout(Duration timeout) throws Exception {
+        setGroupConfig("streams.session.timeout.ms", timeout);
+    }
+
+    /** Gives this group another heartbeat interval than the broker's. */
+    public void setHeartbeatInterval(Duration interval) throws Exception {
+        setGroupConfig("streams.heartbeat.interval.ms", interval);
+    }
+
+    private void setGroupConfig(String name, Duration value) throws Exception {
         var group = new ConfigResource(ConfigResource.Type.GROUP, setup.applicationId());
-        var entry = new ConfigEntry("streams.session.timeout.ms", Long.toString(timeout.toMillis()));
+        var entry = new ConfigEntry(name, Long.toString(value.toMillis()));
         try (Admin admin = cluster.admin()) {
             admin.incrementalAlterConfigs(Map.of(group, List.of(new AlterConfigOp(entry, AlterConfigOp.OpType.SET))))
                     .all()
