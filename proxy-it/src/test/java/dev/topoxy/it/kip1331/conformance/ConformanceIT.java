@@ -21,19 +21,15 @@ class ConformanceIT {
     private final KnownDifferences known = new KnownDifferences();
     private List<Outcome> outcomes = List.of();
 
-    ConformanceTargets startTargets() throws Exception {
-        return ConformanceTargets.start(Workspace.target("conformance"), true);
-    }
-
-    List<Scenario> scenarios() {
-        return Scenarios.quick();
+    List<Outcome> playScenarios(KnownDifferences differences) throws Exception {
+        try (ConformanceTargets targets = ConformanceTargets.start(Workspace.target("conformance"), true)) {
+            return new ScenarioRunner(targets, differences).execute(Scenarios.quick());
+        }
     }
 
     @BeforeAll
     void execute() throws Exception {
-        try (ConformanceTargets targets = startTargets()) {
-            outcomes = new ScenarioRunner(targets, known).execute(scenarios());
-        }
+        outcomes = playScenarios(known);
     }
 
     @AfterAll

@@ -41,28 +41,25 @@ final class ConformanceTargets implements AutoCloseable {
     private final ConformanceTarget reference;
     private final ConformanceTarget proxied;
     private final ProxyProcess proxy;
+    private final List<KafkaCluster> ownClusters;
 
-    private ConformanceTargets(ConformanceTarget reference, ConformanceTarget proxied, ProxyProcess proxy) {
+    private ConformanceTargets(
+            ConformanceTarget reference, ConformanceTarget proxied, ProxyProcess proxy, List<KafkaCluster> ownClusters) {
         this.reference = reference;
         this.proxied = proxied;
         this.proxy = proxy;
+        this.ownClusters = ownClusters;
     }
 
     /** Starts both targets. The directory is for the configuration, plugins and log of the proxy. */
     static ConformanceTargets start(Path directory, boolean monitors) throws Exception {
         Path nativeCalls = Files.createTempDirectory(Files.createDirectories(directory), "native-calls-");
-        Path proxiedCalls = Files.createTempDirectory(Files.createDirectories(directory), "proxied-calls-");
         CompletableFuture<KafkaCluster> starting =
                 CompletableFuture.supplyAsync(() -> cluster(ClusterSpec.of(KafkaArtifacts.V4_4)
                         .withTopologyPlugin()
                         .withProperty(CALLS_SETTING, nativeCalls.toString())));
         KafkaCluster older = cluster(ClusterSpec.of(KafkaArtifacts.V4_3));
         KafkaCluster newer = starting.join();
-        ListenAddresses addresses = ListenAddresses.free();
-        ProxyProcess proxy = ProxyProcess.withConfig(
-                config(directory, older, addresses, proxiedCalls, monitors),
-                addresses.open(),
-                directory.resolve("proxy.log"));
         ConformanceTarget reference = new ConformanceTarget(
                 "native",
                 newer.bootstrap(KafkaBroker.INTERNAL),
@@ -70,12 +67,34 @@ final class ConformanceTargets implements AutoCloseable {
                 Collections.nCopies(SIDECARS, newer.bootstrap(KafkaBroker.INTERNAL)),
                 nativeCalls,
                 newer);
-        ConformanceTarget proxied = new ConformanceTarget(
-                "proxy", addresses.open(), addresses.secured(), addresses.sidecars(), proxiedCalls, older);
-        for (ConformanceTarget target : List.of(reference, proxied)) {
+        ConformanceTargets targets = startProxy(directory, monitors, reference, older, List.of(older, newer));
+        for (ConformanceTarget target : List.of(reference, targets.proxied())) {
             AccessScenarios.grantTopics(target);
         }
-        return new ConformanceTargets(reference, proxied, proxy);
+        return targets;
+    }
+
+    /** Starts another proxy for the same brokers. Its scenarios need other names. Closing it leaves the brokers running. */
+    ConformanceTargets withAnotherProxy(Path directory, boolean monitors) throws IOException {
+        return startProxy(directory, monitors, reference, proxied.cluster(), List.of());
+    }
+
+    private static ConformanceTargets startProxy(
+            Path directory,
+            boolean monitors,
+            ConformanceTarget reference,
+            KafkaCluster older,
+            List<KafkaCluster> ownClusters)
+            throws IOException {
+        Path proxiedCalls = Files.createTempDirectory(Files.createDirectories(directory), "proxied-calls-");
+        ListenAddresses addresses = ListenAddresses.free();
+        ProxyProcess proxy = ProxyProcess.withConfig(
+                config(directory, older, addresses, proxiedCalls, monitors),
+                addresses.open(),
+                directory.resolve("proxy.log"));
+        ConformanceTarget proxied = new ConformanceTarget(
+                "proxy", addresses.open(), addresses.secured(), addresses.sidecars(), proxiedCalls, older);
+        return new ConformanceTargets(reference, proxied, proxy, ownClusters);
     }
 
     private record ListenAddresses(String open, String secured, List<String> sidecars) {
@@ -200,7 +219,6 @@ final class ConformanceTargets implements AutoCloseable {
     @Override
     public void close() {
         proxy.close();
-        proxied.cluster().close();
-        reference.cluster().close();
+        ownClusters.forEach(KafkaCluster::close);
     }
 }
