@@ -113,7 +113,7 @@ class FalseAllClearIT {
     }
 
     private static StreamsApp start(ProxyProcess proxy, String name, Topology topology) {
-        return StreamsApp.start(StreamsApp.Setup.of(proxy.bootstrap(), name)
+        return StreamsApp.startWithoutWaiting(StreamsApp.Setup.of(proxy.bootstrap(), name)
                 .withTopology(topics -> topology)
                 .withSetting(StreamsConfig.PRODUCTION_EXCEPTION_HANDLER_CLASS_CONFIG, Skipping.class.getName()));
     }
@@ -165,6 +165,8 @@ class FalseAllClearIT {
                         proxy, "splits", writing(value -> Collections.nCopies(value.endsWith("0") ? 8 : 1, fitting)));
                 StreamsApp stale = start(proxy, "stale", joining(this::hangIfAsked));
                 StreamsApp current = start(proxy, "current", joining(() -> {}))) {
+            List<StreamsApp> applications = List.of(skips, splits, stale, current);
+            applications.forEach(StreamsApp::awaitRunning);
             var unused = feeder.scheduleWithFixedDelay(
                     () -> {
                         String number = String.valueOf(sent.incrementAndGet());
@@ -198,8 +200,7 @@ class FalseAllClearIT {
                             && (double) metric.getValue().metricValue() > 3);
             await().untilAsserted(() ->
                     assertThat(shown("stale").path("status").asText()).isEqualTo("healthy"));
-            assertThat(List.of(skips, splits, stale, current))
-                    .allMatch(app -> app.failure().isEmpty());
+            assertThat(applications).allMatch(app -> app.failure().isEmpty());
         }
     }
 
