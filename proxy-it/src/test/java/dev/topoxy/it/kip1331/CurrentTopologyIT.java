@@ -27,8 +27,8 @@ import org.apache.kafka.common.message.StreamsGroupDescribeResponseData.Describe
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.awaitility.Awaitility;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -41,17 +41,18 @@ class CurrentTopologyIT {
     private static final byte NOT_STORED = 1;
     private static final byte AVAILABLE = 3;
 
-    private final KafkaCluster cluster = FastHeartbeatBroker.prepared(SharedBrokers.of(KafkaArtifacts.V4_3));
-    private ProxyProcess proxy;
+    private static KafkaCluster cluster;
+    private static ProxyProcess proxy;
 
-    @BeforeEach
-    void start() {
+    @BeforeAll
+    static void start() {
+        cluster = FastHeartbeatBroker.prepared(SharedBrokers.of(KafkaArtifacts.V4_3));
         proxy = ProxyProcess.inFrontOf(
                 cluster.bootstrap(), Workspace.target("logs").resolve("current-topology-proxy.log"));
     }
 
-    @AfterEach
-    void stop() {
+    @AfterAll
+    static void stop() {
         proxy.close();
     }
 
@@ -204,7 +205,7 @@ class CurrentTopologyIT {
         }
     }
 
-    private ProxyProcess withStore(Map<String, String> settings, Path directory) {
+    private static ProxyProcess withStore(Map<String, String> settings, Path directory) {
         String listen = "127.0.0.1:" + FreePorts.consecutive(ProxyProcess.PORTS);
         Path config = ProxyConfigFile.write(directory, "main", cluster.bootstrap(), listen, settings);
         return ProxyProcess.withConfig(config, listen, directory.resolve("proxy-" + listen.hashCode() + ".log"));
@@ -276,7 +277,7 @@ class CurrentTopologyIT {
         return proxy.record(call, "of-two-proxies").get(0).split(" ", -1)[2];
     }
 
-    private void deleteDirectly(RawMember last) throws Exception {
+    private static void deleteDirectly(RawMember last) throws Exception {
         assertThat(last.leave().errorCode()).isZero();
         try (Admin admin = cluster.admin()) {
             Awaitility.await()
