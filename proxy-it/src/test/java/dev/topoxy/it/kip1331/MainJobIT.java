@@ -8,6 +8,7 @@ import dev.topoxy.testkit.broker.KafkaCluster;
 import dev.topoxy.testkit.broker.SharedBrokers;
 import dev.topoxy.testkit.client.NativeTopology;
 import dev.topoxy.testkit.proxy.CheckedProxy;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 /** Tests the main use case: describing a topology through the proxy on a broker without native support. */
@@ -20,12 +21,13 @@ class MainJobIT {
 
     static void assertSameTopology(String version) {
         KafkaCluster cluster = SharedBrokers.of(version);
+        CompletableFuture<String> reference = CompletableFuture.supplyAsync(NativeTopology::text);
 
         try (CheckedProxy proxy = CheckedProxy.inFrontOf(cluster.bootstrap(), "main-job-" + version)) {
             String printed = NativeTopology.printed(cluster, proxy.bootstrap(), NativeTopology.APPLICATION);
 
             assertThat(printed)
-                    .isEqualTo(NativeTopology.text())
+                    .isEqualTo(reference.join())
                     .contains("golden-orders", "totals-sink", Topologies.TOTALS_STORE);
         }
     }
