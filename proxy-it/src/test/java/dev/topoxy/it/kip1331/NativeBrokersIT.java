@@ -12,6 +12,7 @@ import dev.topoxy.testkit.proxy.CheckedProxy;
 import dev.topoxy.testkit.streams.StreamsApp;
 import java.io.IOException;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.StreamsGroupTopologyDescriptionStatus;
 import org.apache.kafka.common.message.StreamsGroupDescribeRequestData;
@@ -23,11 +24,12 @@ class NativeBrokersIT {
     @Test
     void the_proxy_stores_descriptions_for_a_native_broker_without_a_plugin() {
         KafkaCluster cluster = SharedBrokers.of(KafkaArtifacts.V4_4);
+        CompletableFuture<String> reference = CompletableFuture.supplyAsync(NativeTopology::text);
         try (CheckedProxy proxy = CheckedProxy.inFrontOf(cluster.bootstrap(), "native-without-plugin");
                 Admin direct = cluster.admin()) {
             String printed = NativeTopology.printed(cluster, proxy.bootstrap(), NativeTopology.APPLICATION);
 
-            assertThat(printed).isEqualTo(NativeTopology.text());
+            assertThat(printed).isEqualTo(reference.join());
             assertThat(NativeTopology.describe(direct, NativeTopology.APPLICATION)
                             .topologyDescriptionStatus())
                     .isEqualTo(StreamsGroupTopologyDescriptionStatus.NOT_STORED);
