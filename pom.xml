@@ -41,6 +41,8 @@
         <test.jvm.args>${test.leak.args} ${test.memory.args} -Xmx1g</test.jvm.args>
         <!-- Unit tests run in two JVMs. These end too soon to benefit from the optimizing compiler. -->
         <test.forks>2</test.forks>
+        <!-- Most tests with the tag "long" wait for timers, so more of them can run at once. -->
+        <test.long.forks>4</test.long.forks>
         <test.jit.args>-XX:TieredStopAtLevel=1</test.jit.args>
         <test.long.jit.args>${test.jit.args}</test.long.jit.args>
         <!-- The JVM would warn that the agent of the fuzzer limits class data sharing. -->
@@ -726,6 +728,7 @@
                                 <execution>
                                     <id>default-test</id>
                                     <configuration>
+                                        <forkCount>${test.long.forks}</forkCount>
                                         <argLine>${test.unit.args} ${test.long.jit.args}</argLine>
                                     </configuration>
                                 </execution>

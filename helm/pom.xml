@@ -12,6 +12,11 @@
     <name>Topoxy :: helm</name>
     <description>Nothing but the checks of the chart in topoxy/, without a cluster</description>
 
+    <properties>
+        <!-- These tests never wait. -->
+        <test.long.forks>2</test.long.forks>
+    </properties>
+
     <dependencies>
         <dependency>
             <groupId>dev.topoxy</groupId>

@@ -12,7 +12,8 @@
     <name>Topoxy :: monitor</name>
 
     <properties>
-        <!-- The replays and simulations compute for minutes, so the optimizing compiler pays off. -->
+        <!-- The replays and simulations compute for minutes, so the optimizing compiler pays off, and more JVMs do not. -->
+        <test.long.forks>2</test.long.forks>
         <test.long.jit.args>-XX:FreqInlineSize=50 -XX:InlineSmallCode=500</test.long.jit.args>
     </properties>
 
