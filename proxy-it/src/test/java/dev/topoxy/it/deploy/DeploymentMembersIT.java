@@ -106,7 +106,8 @@ class DeploymentMembersIT {
     @Test
     void two_new_versions_run_one_after_the_other() throws Exception {
         DeployedApplication application = DeployedApplication.create(cluster, "two-versions", EXACTLY_ONCE);
-        // Kafka's default. With faster heartbeats, the first new version is stored in time for the second to be refused.
+        // Kafka's default. With faster heartbeats, the first new version is stored in time for the second to be
+        // refused.
         application.setHeartbeatInterval(Duration.ofSeconds(5));
         try (OrderLoad orders = new OrderLoad(application);
                 StreamsApp old = application.start(proxy, Topologies::orders);

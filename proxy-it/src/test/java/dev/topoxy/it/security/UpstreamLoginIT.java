@@ -106,7 +106,9 @@ class UpstreamLoginIT {
                 for (Future<RecordMetadata> each : sent) {
                     each.get(30, TimeUnit.SECONDS);
                 }
-                assertThat(created(producer)).as("connections with %s", mechanism).isEqualTo(connections);
+                assertThat(created(producer))
+                        .as("connections with %s", mechanism)
+                        .isEqualTo(connections);
             }
             return Files.readString(proxy.jvm().log());
         }

@@ -44,7 +44,10 @@ final class ConformanceTargets implements AutoCloseable {
     private final List<KafkaCluster> ownClusters;
 
     private ConformanceTargets(
-            ConformanceTarget reference, ConformanceTarget proxied, ProxyProcess proxy, List<KafkaCluster> ownClusters) {
+            ConformanceTarget reference,
+            ConformanceTarget proxied,
+            ProxyProcess proxy,
+            List<KafkaCluster> ownClusters) {
         this.reference = reference;
         this.proxied = proxied;
         this.proxy = proxy;
