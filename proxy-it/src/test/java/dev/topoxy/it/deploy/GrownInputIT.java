@@ -23,10 +23,7 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
@@ -45,6 +42,8 @@ import org.apache.kafka.streams.kstream.Repartitioned;
 import org.apache.kafka.streams.state.KeyValueStore;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Follows the advice for an application that counts the records of an input that has got more partitions. */
 class GrownInputIT {
@@ -63,42 +62,25 @@ class GrownInputIT {
 
     private final KafkaCluster cluster = DeployedApplication.sharedBroker(DeployedApplication.BROKER_VERSION);
     private final int adminPort = FreePorts.one();
+    private final Map<String, Long> counts = new ConcurrentHashMap<>();
 
-    /** The latest count of each key, by the input topic of the application. */
-    private final Map<String, Map<String, Long>> countsByInput = new ConcurrentHashMap<>();
+    @ParameterizedTest
+    @ValueSource(strings = {"classic", "streams"})
+    void a_repartition_after_the_source_keeps_the_counts_by_the_key_of_the_input(String protocol) throws Exception {
+        assertThat(manual()).contains("`.repartition(Repartitioned.numberOfPartitions(OLD))`");
 
-    /** The cases run side by side, because each mostly waits for the sessions of its stopped instances to end. */
-    @Test
-    void a_repartition_of_the_old_size_keeps_the_counts_by_the_key_of_the_input_and_by_a_new_key() throws Exception {
-        assertThat(manual())
-                .contains(
-                        "`.repartition(Repartitioned.numberOfPartitions(OLD))`",
-                        "`.repartition(Repartitioned.as(\"NAME\").withNumberOfPartitions(OLD))`");
-
-        ExecutorService threads = Executors.newCachedThreadPool();
-        try (ProxyProcess proxy = startProxy()) {
-            CompletableFuture.allOf(
-                            CompletableFuture.runAsync(() -> repartitionAfterTheSource(proxy, "classic"), threads),
-                            CompletableFuture.runAsync(() -> repartitionAfterTheSource(proxy, "streams"), threads),
-                            CompletableFuture.runAsync(() -> fixTheSizeAfterANewKey(proxy, "classic"), threads),
-                            CompletableFuture.runAsync(() -> fixTheSizeAfterANewKey(proxy, "streams"), threads))
-                    .get();
-        } finally {
-            threads.shutdownNow();
-        }
+        growAndRepair(application("grown-" + protocol, protocol), this::counting, this::repartitioning);
     }
 
-    private void repartitionAfterTheSource(ProxyProcess proxy, String protocol) {
-        growAndRepair(proxy, application("grown-" + protocol, protocol), this::counting, this::repartitioning);
-    }
-
-    private void fixTheSizeAfterANewKey(ProxyProcess proxy, String protocol) {
+    @ParameterizedTest
+    @ValueSource(strings = {"classic", "streams"})
+    void a_fixed_size_of_the_repartition_topic_keeps_the_counts_by_a_new_key(String protocol) throws Exception {
+        assertThat(manual()).contains("`.repartition(Repartitioned.as(\"NAME\").withNumberOfPartitions(OLD))`");
         UnaryOperator<KStream<String, String>> newKey = orders -> orders.selectKey((key, value) -> "new-" + key);
         Repartitioned<String, String> fixed =
                 Repartitioned.<String, String>as(STORE_AFTER_NEW_KEY).withNumberOfPartitions(OLD_PARTITIONS);
 
         growAndRepair(
-                proxy,
                 application("grown-rekeyed-" + protocol, protocol),
                 topics -> topology(topics, newKey, Materialized.with(null, null)),
                 topics -> topology(
@@ -109,30 +91,29 @@ class GrownInputIT {
 
     /** Sends each key once before the input grows, once while the application is broken, and once after the repair. */
     private void growAndRepair(
-            ProxyProcess proxy,
-            DeployedApplication application,
-            Function<Topics, Topology> first,
-            Function<Topics, Topology> repaired) {
-        StreamsApp.produce(application.setup(), KEYS);
-        try (StreamsApp running = application.start(proxy, first)) {
-            awaitCounts(application, 1);
-        }
-        grow(application, 2 * OLD_PARTITIONS);
-        StreamsApp.produce(application.setup(), KEYS);
-        try (StreamsApp stopped = application.startWithoutWaiting(proxy, first)) {
-            assertThat(awaitFailure(stopped)).contains("partitions");
-        }
-
-        await(application.setup().applicationId())
-                .ignoreExceptions()
-                .untilAsserted(() -> assertThat(problems(application).toString())
-                        .contains("`repartition()` with 4 partitions", "problems.md#an-input-has-grown")
-                        .doesNotContain("#rebuild-the-state"));
-
-        try (StreamsApp running = application.startWithoutWaiting(proxy, repaired)) {
-            awaitCounts(application, 2);
+            DeployedApplication application, Function<Topics, Topology> first, Function<Topics, Topology> repaired)
+            throws Exception {
+        try (ProxyProcess proxy = startProxy()) {
             StreamsApp.produce(application.setup(), KEYS);
-            awaitCounts(application, 3);
+            try (StreamsApp running = application.start(proxy, first)) {
+                awaitCounts(1);
+            }
+            grow(application, 2 * OLD_PARTITIONS);
+            StreamsApp.produce(application.setup(), KEYS);
+            try (StreamsApp stopped = application.startWithoutWaiting(proxy, first)) {
+                assertThat(awaitFailure(stopped)).contains("partitions");
+            }
+
+            await().ignoreExceptions()
+                    .untilAsserted(() -> assertThat(problems(application).toString())
+                            .contains("`repartition()` with 4 partitions", "problems.md#an-input-has-grown")
+                            .doesNotContain("#rebuild-the-state"));
+
+            try (StreamsApp running = application.startWithoutWaiting(proxy, repaired)) {
+                awaitCounts(2);
+                StreamsApp.produce(application.setup(), KEYS);
+                awaitCounts(3);
+            }
         }
     }
 
@@ -140,7 +121,6 @@ class GrownInputIT {
     void counts_that_are_split_between_tasks_are_right_after_a_repartition_and_a_rebuild() throws Exception {
         DeployedApplication application = application("grown-rebuilt", "classic");
         StreamsApp.Setup setup = application.setup();
-        Map<String, Long> counts = counts(setup.topics());
         StreamsApp.produce(setup, KEYS);
         grow(application, OLD_PARTITIONS + 1);
         StreamsApp.produce(setup, KEYS);
@@ -165,7 +145,7 @@ class GrownInputIT {
                         + " --bootstrap-server " + cluster.bootstrap());
 
         try (StreamsApp rebuilt = StreamsApp.start(setup.withTopology(this::repartitioning))) {
-            awaitCounts(application, 2);
+            awaitCounts(2);
         }
     }
 
@@ -189,7 +169,7 @@ class GrownInputIT {
                 .groupByKey()
                 .count(store)
                 .toStream()
-                .foreach(counts(topics)::put);
+                .foreach(counts::put);
         return builder.build();
     }
 
@@ -204,14 +184,12 @@ class GrownInputIT {
         return DeployedApplication.create(cluster, name, settings);
     }
 
-    private void grow(DeployedApplication application, int partitions) {
+    private void grow(DeployedApplication application, int partitions) throws Exception {
         String input = application.setup().topics().orders();
         try (Admin admin = cluster.admin()) {
             admin.createPartitions(Map.of(input, NewPartitions.increaseTo(partitions)))
                     .all()
-                    .toCompletionStage()
-                    .toCompletableFuture()
-                    .join();
+                    .get();
             await().ignoreExceptions()
                     .until(() ->
                             admin.listOffsets(Map.of(new TopicPartition(input, partitions - 1), OffsetSpec.latest()))
@@ -229,14 +207,8 @@ class GrownInputIT {
         }
     }
 
-    private Map<String, Long> counts(Topics topics) {
-        return countsByInput.computeIfAbsent(topics.orders(), input -> new ConcurrentHashMap<>());
-    }
-
-    private void awaitCounts(DeployedApplication application, long expected) {
-        Map<String, Long> counts = counts(application.setup().topics());
-        await(application.setup().applicationId())
-                .untilAsserted(() -> assertThat(counts.values()).hasSize(KEYS).containsOnly(expected));
+    private void awaitCounts(long expected) {
+        await().untilAsserted(() -> assertThat(counts.values()).hasSize(KEYS).containsOnly(expected));
     }
 
     private ProxyProcess startProxy() throws IOException {

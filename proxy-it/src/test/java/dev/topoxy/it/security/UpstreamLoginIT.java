@@ -17,12 +17,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.concurrent.Callable;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -32,6 +28,8 @@ import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests a proxy that logs in to the broker, so that applications need no password. */
 class UpstreamLoginIT {
@@ -72,24 +70,10 @@ class UpstreamLoginIT {
                 Workspace.target("logs").resolve("login-" + mechanism.toLowerCase(Locale.ROOT) + ".log"));
     }
 
-    /** The mechanisms run side by side, because each of them waits for a session to expire. */
-    @Test
-    void an_application_without_a_password_keeps_running_while_the_proxy_reauthenticates() throws Exception {
-        List<Callable<String>> runs = Stream.of("PLAIN", "SCRAM-SHA-256", "SCRAM-SHA-512")
-                .<Callable<String>>map(mechanism -> () -> logAfterOneSession(mechanism))
-                .toList();
-        ExecutorService threads = Executors.newCachedThreadPool();
-        try {
-            for (Future<String> log : threads.invokeAll(runs)) {
-                assertThat(log.get()).contains("logged in to the broker again").doesNotContain(SECRET);
-            }
-        } finally {
-            threads.shutdownNow();
-        }
-    }
-
-    /** Produces on the same connections for longer than a session lasts, and returns the log of the proxy. */
-    private static String logAfterOneSession(String mechanism) throws Exception {
+    @ParameterizedTest
+    @ValueSource(strings = {"PLAIN", "SCRAM-SHA-256", "SCRAM-SHA-512"})
+    void an_application_without_a_password_keeps_running_while_the_proxy_reauthenticates(String mechanism)
+            throws Exception {
         try (ProxyProcess proxy = proxy(mechanism)) {
             try (KafkaProducer<String, String> producer = new KafkaProducer<>(
                     Map.of("bootstrap.servers", proxy.bootstrap(), "retries", "0"),
@@ -106,11 +90,11 @@ class UpstreamLoginIT {
                 for (Future<RecordMetadata> each : sent) {
                     each.get(30, TimeUnit.SECONDS);
                 }
-                assertThat(created(producer))
-                        .as("connections with %s", mechanism)
-                        .isEqualTo(connections);
+                assertThat(created(producer)).isEqualTo(connections);
             }
-            return Files.readString(proxy.jvm().log());
+            assertThat(Files.readString(proxy.jvm().log()))
+                    .contains("logged in to the broker again")
+                    .doesNotContain(SECRET);
         }
     }
 
