@@ -177,7 +177,7 @@ class AdminMemoryIT {
 
     @Test
     void no_client_is_accepted_if_the_admin_port_is_in_use() throws Exception {
-        try (ServerSocket occupant = new ServerSocket(0, 0, InetAddress.getByName("127.0.0.1"))) {
+        try (ServerSocket occupant = new ServerSocket(0, 0, InetAddress.getLoopbackAddress())) {
             String listen = "127.0.0.1:" + FreePorts.consecutive(ProxyProcess.PORTS);
             String taken = "127.0.0.1:" + occupant.getLocalPort();
             Path log = directory.resolve("proxy.log");
