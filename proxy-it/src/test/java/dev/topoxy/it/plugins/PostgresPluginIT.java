@@ -149,9 +149,9 @@ class PostgresPluginIT {
     @Test
     void records_flow_during_each_fault_and_the_running_version_is_served_after_it() throws Throwable {
         String group = "bad-day";
-        database.stop();
         // The first sidecar has a pool, as many plugins do.
         installPooledPlugin();
+        database.stop();
         startSidecar("one", configuration().replace("com.example.PostgresPlugin", "com.pooled.PooledPlugin"), Map.of());
         startSidecar("two", configuration(), Map.of());
         cluster.createTopics(2, StreamsApp.Setup.of("", group).topics().orders());
