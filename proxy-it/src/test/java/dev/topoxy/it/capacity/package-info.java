@@ -1,4 +1,4 @@
-/** A gateway serves the documented number of applications and connections with its memory. */
+/** A gateway serves the documented numbers of applications and connections, and keeps up with slow brokers. */
 @NullMarked
 package dev.topoxy.it.capacity;
 

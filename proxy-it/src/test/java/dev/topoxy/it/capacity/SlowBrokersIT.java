@@ -1,4 +1,4 @@
-package dev.topoxy.it.incidents;
+package dev.topoxy.it.capacity;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
