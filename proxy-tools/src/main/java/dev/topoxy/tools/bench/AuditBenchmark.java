@@ -70,7 +70,7 @@ final class AuditBenchmark {
 
     public static void main(String[] args) throws Exception {
         if (args.length > 1 || !Stream.of(args).allMatch(number -> number.matches("[1-9]\\d{0,3}"))) {
-            System.err.println("Usage: bench-audit [APPLICATIONS]    500 by default");
+            System.err.println("usage: scripts/run bench-audit [APPLICATIONS]    500 by default");
             System.exit(2);
         }
         int total = args.length == 0 ? 500 : Integer.parseInt(args[0]);

@@ -54,7 +54,7 @@ final class TopicBenchmark {
 
     public static void main(String[] args) throws Exception {
         if (args.length > 1 || !Stream.of(args).allMatch(number -> number.matches("[1-9]\\d{2,3}"))) {
-            System.err.println("Usage: bench-topic [APPLICATIONS]    100 to 9999, and 1000 by default");
+            System.err.println("usage: scripts/run bench-topic [APPLICATIONS]    100 to 9999, and 1000 by default");
             System.exit(2);
         }
         int total = args.length == 0 ? 1_000 : Integer.parseInt(args[0]);
