@@ -11,6 +11,7 @@ import dev.topoxy.testkit.process.Shell;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -34,7 +35,8 @@ class AlertRulesIT {
 
     @BeforeEach
     void writeRules(@TempDir Path home) throws IOException {
-        shell = new Shell(home);
+        // promtool computes for many seconds, which take minutes on a starved machine.
+        shell = new Shell(home, Duration.ofMinutes(10));
         shell.assumeInstalled("promtool");
         shell.write("alerts.yaml", Files.readString(MONITORING.resolve("prometheus-alerts.yaml")));
     }
