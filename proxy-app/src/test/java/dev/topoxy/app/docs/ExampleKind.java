@@ -38,6 +38,9 @@ public enum ExampleKind {
     /** Compiled by PostgresPluginIT. */
     PLUGIN_IMPORTS("java", "import dev.topoxy.plugin.*"),
 
+    /** All examples of docs/move.md, and no others. MoveGuideIT follows them. */
+    MOVE_GUIDE("sh|java|properties|text", ".*"),
+
     /** Run by ManagedClusterIT. */
     MANAGED_CLUSTER("sh", "bin/topoxy (doctor )?--command-config .*"),
 
@@ -133,6 +136,7 @@ public enum ExampleKind {
 
     static Optional<ExampleKind> of(Example example) {
         return Stream.of(values())
+                .filter(kind -> (kind == MOVE_GUIDE) == example.document().equals("docs/move.md"))
                 .filter(kind -> example.language().matches(kind.languages))
                 .filter(kind -> kind.text.matcher(example.text()).matches())
                 .findFirst();
