@@ -2,6 +2,8 @@ package dev.topoxy.app.api;
 
 import static dev.topoxy.app.testkit.RequestContexts.ANONYMOUS_PUSH;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.topoxy.app.cli.Command;
 import dev.topoxy.app.cli.CommandException;
 import dev.topoxy.app.config.Heap;
@@ -17,7 +19,9 @@ import dev.topoxy.core.address.HostPort;
 import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.core.limit.Throttle;
 import dev.topoxy.filters.coordinator.version.TopologySummaryCache;
+import dev.topoxy.filters.description.store.DescriptionVersion;
 import dev.topoxy.filters.description.store.MemoryTopologyStore;
+import dev.topoxy.filters.description.store.ObservedHistory;
 import dev.topoxy.filters.topology.PartialTopologies;
 import dev.topoxy.filters.topology.PartialTopology;
 import dev.topoxy.filters.topology.diff.PartialTopologyComparison;
@@ -45,19 +49,24 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.IntFunction;
+import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription;
 
 /**
- * Measures how much more CPU time the commands and routes take at ten times the size: 400 and 4,000 nodes, or 100 and
- * 1,000 applications. The admin server runs in this process, and the time is that of all Java threads, without the
- * garbage collector and the compiler. Exits with 1 if anything takes more than 15 times as long.
+ * Measures how much more CPU time the commands and routes take at ten times the size: 400 and 4,000 nodes, 100 and
+ * 1,000 applications, 20 and 200 readers of a topic, or 30 and 300 subtopologies behind it. The admin server runs in this
+ * process, and the time is that of all Java threads, without the garbage collector and the compiler. Exits with 1 if
+ * anything takes more than 15 times as long.
  */
 public final class GrowthBenchmark implements AutoCloseable {
 
     private static final int MAX_RATIO = 15;
     private static final int ROUNDS = Integer.getInteger("rounds", 7);
+    private static final int TOPIC_WARM_UP_ROUNDS = 10;
+    private static final ObjectMapper JSON = new ObjectMapper();
     private static final ThreadMXBean THREADS = ManagementFactory.getThreadMXBean();
     private static final HttpClient HTTP = HttpClient.newHttpClient();
 
@@ -72,6 +81,12 @@ public final class GrowthBenchmark implements AutoCloseable {
             "partial");
     private static final List<String> OF_CLUSTER =
             List.of("topologies", "versions?", "protocol-switch", "export", "versions", "check-protocol");
+    private static final List<TopicCase> OF_TOPIC = List.of(
+            new TopicCase("READERS with chains", TopicScenario::readersWithChains, 20),
+            new TopicCase("READERS with state", TopicScenario::readersWithState, 20),
+            new TopicCase("SUBTOPOLOGIES", TopicScenario::row, 30),
+            new TopicCase("SUBTOPOLOGIES repartition()", TopicScenario::rowWithRepartitions, 30),
+            new TopicCase("SUBTOPOLOGIES mixed sizes", TopicScenario::rowWithMixedSizes, 30));
 
     private final HostPort listen = new HostPort("127.0.0.1", FreePorts.consecutive(1));
     private final MemoryTopologyStore store = new MemoryTopologyStore(HeapShare.unlimited());
@@ -92,12 +107,24 @@ public final class GrowthBenchmark implements AutoCloseable {
         Work prepare(boolean isLarge) throws Exception;
     }
 
+    private record TopicCase(String name, IntFunction<TopicScenario> ofSize, int usualSize) {}
+
     private GrowthBenchmark() throws IOException {
+        this(UnaryOperator.identity());
+    }
+
+    private GrowthBenchmark(TopicScenario scenario) throws IOException {
+        this(parts -> parts.brokers(scenario.brokers()));
+        scenario.applications().forEach(this::publish);
+        model.diagnose();
+    }
+
+    private GrowthBenchmark(UnaryOperator<StubbedModel> setup) throws IOException {
         Heap heap = Heap.of(1L << 30);
         Throttle throttle = new Throttle();
         throttle.setMaxPausePerMinute(Duration.ofMinutes(1));
         store.configure(Map.of());
-        model = new StubbedModel(registry, Clocks.wall(Instant::now))
+        model = setup.apply(new StubbedModel(registry, Clocks.wall(Instant::now)))
                 .store(store, Integer.MAX_VALUE, new TopologySummaryCache(heap.admin(), throttle))
                 .start();
         var routes =
@@ -133,7 +160,26 @@ public final class GrowthBenchmark implements AutoCloseable {
                         isLarge -> isLarge ? large.clusterTask(task, 1_000) : usual.clusterTask(task, 100));
             }
         }
+        for (TopicCase each : OF_TOPIC) {
+            passed &= compare(each, selected);
+        }
         System.exit(passed ? 0 : 1);
+    }
+
+    private static boolean compare(TopicCase topicCase, Pattern selected) throws Exception {
+        String name = "ifPartitions " + topicCase.name;
+        if (!selected.matcher(name).find()) {
+            return true;
+        }
+        try (GrowthBenchmark usual = new GrowthBenchmark(topicCase.ofSize.apply(topicCase.usualSize));
+                GrowthBenchmark large = new GrowthBenchmark(topicCase.ofSize.apply(10 * topicCase.usualSize))) {
+            // Code that is not compiled yet would make the usual size look slow, and so lower the ratio.
+            for (int i = 0; i < TOPIC_WARM_UP_ROUNDS; i++) {
+                usual.requireFullAnswer();
+                large.requireFullAnswer();
+            }
+            return compare(name, selected, isLarge -> () -> (isLarge ? large : usual).get(TopicScenario.QUESTION));
+        }
     }
 
     private static boolean compare(String name, Pattern selected, Round round) throws Exception {
@@ -218,6 +264,24 @@ public final class GrowthBenchmark implements AutoCloseable {
         };
     }
 
+    /** An answer that gives up early would be quick at any size. */
+    private void requireFullAnswer() throws IOException, InterruptedException {
+        String body = send(TopicScenario.QUESTION).body();
+        JsonNode answer = JSON.readTree(body);
+        if (answer.path("readers").isEmpty() || !answer.path("gaps").isEmpty() || body.contains("too many joins")) {
+            throw new IOException("The answer is incomplete: " + body);
+        }
+    }
+
+    /** Stores what remains of a classic application that has published its topology, and has stopped. */
+    private void publish(String group, StreamsGroupTopologyDescription description) {
+        Instant time = Instant.now();
+        var published = DescriptionVersion.published(description, "pipeline", "member", time);
+        var version =
+                DescriptionVersion.observed(PartialTopologies.of(description), Optional.of(published), "member", time);
+        store.replaceObserved(group, ObservedHistory.NONE, ObservedHistory.NONE.withNext(version));
+    }
+
     private String push(StreamsGroupTopologyDescription before, StreamsGroupTopologyDescription after)
             throws Exception {
         String group = "app-" + groups++;
@@ -227,13 +291,17 @@ public final class GrowthBenchmark implements AutoCloseable {
     }
 
     private boolean get(String path) throws IOException, InterruptedException {
-        URI uri = URI.create("http://" + listen + "/api/v1/clusters/main/" + path);
-        var response = HTTP.send(HttpRequest.newBuilder(uri).build(), HttpResponse.BodyHandlers.ofString());
+        var response = send(path);
         boolean isRefused = path.endsWith(".svg") && response.statusCode() == 503;
         if (response.statusCode() != 200 && !isRefused) {
             throw new IOException(path + ": " + response.body());
         }
         return !isRefused;
+    }
+
+    private HttpResponse<String> send(String path) throws IOException, InterruptedException {
+        URI uri = URI.create("http://" + listen + "/api/v1/clusters/main/" + path);
+        return HTTP.send(HttpRequest.newBuilder(uri).build(), HttpResponse.BodyHandlers.ofString());
     }
 
     /** Runs a command to its result, which may be negative. */
