@@ -32,7 +32,7 @@ public record DescribedTopology(
         boolean isDescribed,
         Set<String> fixedTopics) {
 
-    /** Bounds the work for one application: the number of variants, times the number of topics in each. */
+    /** Bounds the work for one application: the number of variants, times the {@link #size} of each. */
     private static final int MAX_WORK = 50_000;
 
     /** A subtopology with one answer to each of its open questions. */
@@ -70,7 +70,7 @@ public record DescribedTopology(
      * @param partitions as for {@link TaskLayout#of}
      */
     Optional<List<TopologyTopics>> variants(Map<String, Integer> partitions) {
-        int limit = Math.max(1, MAX_WORK / Math.max(1, topics().size()));
+        int limit = Math.max(1, MAX_WORK / Math.max(1, size()));
         List<List<Variant>> choices = new ArrayList<>();
         long count = 1;
         // Clients send their subtopologies in this order.
@@ -89,6 +89,17 @@ public record DescribedTopology(
             all.add(combine(choices, number));
         }
         return Optional.of(all);
+    }
+
+    /** Returns a number to which the work for one layout is proportional. A topic counts each time that it is named. */
+    private int size() {
+        int used = 0;
+        int written = 0;
+        for (TopicFlow.Subtopology each : flow.subtopologies()) {
+            used += Math.max(1, each.sources().size() + each.stores().size());
+            written += repartitionTopicsAmong(each.sinks()).size();
+        }
+        return Math.max(used, written);
     }
 
     /** Reads the number as one digit for each subtopology, which selects its variant. */
@@ -119,6 +130,8 @@ public record DescribedTopology(
     /** A store without a changelog may be a table that is restored from one of the inputs. */
     private Stream<Subtopology> withTables(TopicFlow.Subtopology each, Map<String, Integer> partitions) {
         List<String> inputs = each.sources().stream().filter(this::isInput).toList();
+        List<String> read = repartitionTopicsAmong(each.sources());
+        List<String> written = repartitionTopicsAmong(each.sinks());
         boolean mayHaveTable =
                 each.sources().size() > 1 && changelogs(each).anyMatch(topic -> partitions.getOrDefault(topic, 0) == 0);
         Stream<Stream<String>> tables = each.statefulSources().stream()
@@ -128,29 +141,33 @@ public record DescribedTopology(
                 .map(table -> new Subtopology(
                         each.id(),
                         inputs,
-                        each.sources().stream()
-                                .filter(repartitionTopics::contains)
-                                .toList(),
-                        each.sinks().stream()
-                                .filter(repartitionTopics::contains)
-                                .toList(),
+                        read,
+                        written,
                         Stream.concat(changelogs(each), table).toList()));
+    }
+
+    private List<String> repartitionTopicsAmong(List<String> topics) {
+        return topics.stream().filter(repartitionTopics::contains).toList();
     }
 
     private List<Map<String, Integer>> fixedSizes(
             TopicFlow.Subtopology reader, Map<String, Integer> partitions, int limit) {
-        List<Map<String, Integer>> all = new ArrayList<>(List.of(Map.of()));
+        Map<String, Integer> known = new HashMap<>();
+        List<String> open = new ArrayList<>();
         for (String topic : reader.sources()) {
-            if (mayBeFixed(topic) && all.size() <= limit) {
-                List<Map<String, Integer>> without = List.copyOf(all);
-                if (fixedTopics.contains(topic)) {
-                    all.clear();
-                }
-                for (Map<String, Integer> others : without) {
-                    Map<String, Integer> withTopic = new HashMap<>(others);
-                    withTopic.put(topic, partitions.getOrDefault(topic, 0));
-                    all.add(withTopic);
-                }
+            if (mayBeFixed(topic) && fixedTopics.contains(topic)) {
+                known.put(topic, partitions.getOrDefault(topic, 0));
+            } else if (mayBeFixed(topic)) {
+                open.add(topic);
+            }
+        }
+        List<Map<String, Integer>> all = new ArrayList<>(List.of(known));
+        for (int index = 0; index < open.size() && all.size() <= limit; index++) {
+            String topic = open.get(index);
+            for (Map<String, Integer> others : List.copyOf(all)) {
+                Map<String, Integer> withTopic = new HashMap<>(others);
+                withTopic.put(topic, partitions.getOrDefault(topic, 0));
+                all.add(withTopic);
             }
         }
         return all;

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.GroupType;
 
 /**
@@ -125,9 +126,10 @@ public sealed interface Forecast {
     }
 
     private static Forecast ofOne(TaskLayout now, TaskLayout afterwards) {
-        Set<Obstacle> old = Set.copyOf(now.obstacles());
+        Set<Obstacle> old =
+                now.obstacles().stream().map(Forecast::withoutSources).collect(Collectors.toSet());
         for (Obstacle obstacle : afterwards.obstacles()) {
-            if (!old.contains(obstacle)) {
+            if (!old.contains(withoutSources(obstacle))) {
                 return new Fails(obstacle);
             }
         }
@@ -141,6 +143,13 @@ public sealed interface Forecast {
                 ? new Runs()
                 : new Unknown("Topoxy cannot tell how many partitions Kafka Streams will expect of "
                         + HumanReadable.names(List.copyOf(afterwards.undecided())) + ".");
+    }
+
+    /** A topic has one reader, so it identifies a stall. Comparing all sources for each of them would be quadratic. */
+    private static Obstacle withoutSources(Obstacle obstacle) {
+        return obstacle instanceof Obstacle.MissingPartitions stall
+                ? new Obstacle.MissingPartitions(List.of(), stall.topic(), stall.partitions(), stall.tasks())
+                : obstacle;
     }
 
     private static <T> Optional<T> first(Class<T> type, List<Forecast> forecasts) {

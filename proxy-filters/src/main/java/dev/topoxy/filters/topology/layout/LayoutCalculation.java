@@ -3,6 +3,7 @@ package dev.topoxy.filters.topology.layout;
 import dev.topoxy.filters.topology.layout.TopologyTopics.Subtopology;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -21,7 +22,7 @@ final class LayoutCalculation {
     /** One topic for each number of partitions that the code fixes. */
     private final Map<Integer, String> fixedExamples = new HashMap<>();
 
-    private final Map<String, PartitionRange> repartitionTopics = new TreeMap<>();
+    private final Map<String, PartitionRange> repartitionTopics = new LinkedHashMap<>();
     private final Map<String, PartitionRange> changelogs = new HashMap<>();
     private final Map<String, PartitionRange> tasks = new HashMap<>();
     private final List<Obstacle> obstacles = new ArrayList<>();
@@ -41,7 +42,9 @@ final class LayoutCalculation {
         if (!isClassic || !repartitionTopics.isEmpty()) {
             topology.copartitionGroups().forEach(this::copartition);
         }
-        repartitionTopics.forEach(this::requireSize);
+        repartitionTopics.entrySet().stream()
+                .sorted(Map.Entry.comparingByKey())
+                .forEach(topic -> requireSize(topic.getKey(), topic.getValue()));
         topology.subtopologies().forEach(this::createTasks);
         Map<String, PartitionRange> internalTopics = new HashMap<>(repartitionTopics);
         internalTopics.putAll(changelogs);

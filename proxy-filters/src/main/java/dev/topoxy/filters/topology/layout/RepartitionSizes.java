@@ -1,15 +1,22 @@
 package dev.topoxy.filters.topology.layout;
 
 import dev.topoxy.filters.topology.layout.TopologyTopics.Subtopology;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.Deque;
 import java.util.HashMap;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -75,38 +82,66 @@ final class RepartitionSizes {
     /**
      * Returns the sizes that a classic leader may derive. Its order follows from hash codes of the topics' names and
      * settings, so the ranges cover all orders.
+     *
+     * <p>The leader always sees the inputs and fixed sizes that the writers of a topic read. The largest of them is the
+     * topic's minimum. Of the derived sizes, it may see any, and needs one if there is no other. So a maximum applies to
+     * all topics downstream, and a minimum only to those that have none of their own.
      */
     Map<String, PartitionRange> ofLeader() {
-        Map<String, List<Subtopology>> writers = new HashMap<>();
-        for (Subtopology writer : topology.subtopologies()) {
-            writer.repartitionSinks().stream()
-                    .filter(topic -> !isFixed(topic))
-                    .forEach(topic -> writers.computeIfAbsent(topic, first -> new ArrayList<>())
-                            .add(writer));
+        Map<String, PartitionRange> certain = new HashMap<>();
+        Map<String, List<Subtopology>> readers = new HashMap<>();
+        for (Subtopology each : topology.subtopologies()) {
+            // So far, only the fixed topics have a size.
+            largestSource(each)
+                    .ifPresent(size -> each.repartitionSinks().stream()
+                            .filter(topic -> !isFixed(topic))
+                            .forEach(topic -> certain.merge(topic, size, PartitionRange::larger)));
+            for (String topic : each.repartitionSources()) {
+                readers.computeIfAbsent(topic, first -> new ArrayList<>()).add(each);
+            }
         }
-        Map<String, PartitionRange> before;
-        do {
-            before = new HashMap<>(sizes);
-            writers.forEach((topic, ofTopic) -> inAnyOrder(ofTopic).ifPresent(size -> sizes.put(topic, size)));
-        } while (!sizes.equals(before));
+        Map<String, PartitionRange> smallest = spread(
+                certain,
+                Comparator.comparingInt(PartitionRange::min),
+                readers,
+                topic -> !isFixed(topic) && !certain.containsKey(topic));
+        Map<String, PartitionRange> largest = spread(
+                certain, Comparator.comparingInt(PartitionRange::max).reversed(), readers, topic -> !isFixed(topic));
+        largest.forEach((topic, size) -> sizes.put(
+                topic, new PartitionRange(smallest.getOrDefault(topic, size).min(), size.max())));
         return sizes;
     }
 
-    /** The leader sees all inputs and fixed sizes. Of the derived sizes, it may see any, and needs one if there is no other. */
-    private Optional<PartitionRange> inAnyOrder(List<Subtopology> writers) {
-        List<PartitionRange> certain = new ArrayList<>();
-        List<PartitionRange> derived = new ArrayList<>();
-        for (Subtopology writer : writers) {
-            writer.inputs().forEach(topic -> certain.add(inputSize.apply(topic)));
-            for (String topic : writer.repartitionSources()) {
-                Optional.ofNullable(sizes.get(topic)).ifPresent((isFixed(topic) ? certain : derived)::add);
+    /**
+     * Passes sizes downstream, and returns the first that reaches each topic. Visits each subtopology at most once.
+     *
+     * @param order the order in which the sizes start
+     * @param inherits whether a topic takes a size from its writers
+     */
+    private static Map<String, PartitionRange> spread(
+            Map<String, PartitionRange> starts,
+            Comparator<PartitionRange> order,
+            Map<String, List<Subtopology>> readers,
+            Predicate<String> inherits) {
+        Map<String, PartitionRange> reached = new HashMap<>();
+        Set<Subtopology> visited = Collections.newSetFromMap(new IdentityHashMap<>());
+        Deque<String> topics = new ArrayDeque<>();
+        for (Map.Entry<String, PartitionRange> start : starts.entrySet().stream()
+                .sorted(Map.Entry.comparingByValue(order))
+                .toList()) {
+            topics.add(start.getKey());
+            while (!topics.isEmpty()) {
+                String topic = topics.remove();
+                if (reached.putIfAbsent(topic, start.getValue()) == null) {
+                    for (Subtopology reader : readers.getOrDefault(topic, List.of())) {
+                        if (visited.add(reader)) {
+                            reader.repartitionSinks().stream().filter(inherits).forEach(topics::add);
+                        }
+                    }
+                }
             }
         }
-        Optional<PartitionRange> anyDerived = derived.stream().reduce(PartitionRange::either);
-        return certain.stream()
-                .reduce(PartitionRange::larger)
-                .map(least -> least.either(least.larger(anyDerived.orElse(least))))
-                .or(() -> anyDerived);
+        return reached;
     }
 
     private boolean isFixed(String topic) {

@@ -9,6 +9,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.common.GroupType;
 
@@ -89,11 +90,13 @@ public record SubscribedTopology(
 
     private TopologyTopics withAllInputsJoined() {
         List<List<String>> parts = areSubtopologiesKnown() ? subtopologies : List.of(List.copyOf(sources));
-        List<Subtopology> all = parts.stream()
-                .map(part -> new Subtopology(
-                        String.valueOf(parts.indexOf(part)),
-                        part.stream().filter(isRepartitionTopic.negate()).toList(),
-                        part.stream().filter(isRepartitionTopic).toList(),
+        List<Subtopology> all = IntStream.range(0, parts.size())
+                .mapToObj(index -> new Subtopology(
+                        String.valueOf(index),
+                        parts.get(index).stream()
+                                .filter(isRepartitionTopic.negate())
+                                .toList(),
+                        parts.get(index).stream().filter(isRepartitionTopic).toList(),
                         List.of(),
                         List.of()))
                 .toList();
