@@ -122,6 +122,7 @@ class DocumentsTest {
                 "metrics.md",
                 "operations.md",
                 "problems.md",
+                "problems.md#an-input-has-grown",
                 "problems.md#move-offsets",
                 "problems.md#rebuild-the-state",
                 "problems.md#retire-a-topic",

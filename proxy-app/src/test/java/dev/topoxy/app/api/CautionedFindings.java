@@ -11,6 +11,7 @@ import dev.topoxy.monitor.judge.diagnosis.Problem;
 import dev.topoxy.monitor.judge.risk.Risk;
 import dev.topoxy.monitor.judge.risk.RiskChecks;
 import dev.topoxy.monitor.model.application.Application;
+import dev.topoxy.monitor.model.offset.GroupOffsets;
 import dev.topoxy.monitor.model.offset.OffsetBreak;
 import dev.topoxy.monitor.model.offset.OffsetBreak.Cause;
 import dev.topoxy.monitor.model.offset.OffsetBreak.Effect;
@@ -71,6 +72,7 @@ final class CautionedFindings {
                                 "Existing topic " + CHANGELOG
                                         + " has different number of partitions: expected 6, found 3"),
                         unequalInputs(),
+                        unequalInputs().offsets(GroupOffsets.NONE),
                         grownGlobalTable(),
                         shop().topology(state(
                                 Optional.empty(),

@@ -48,6 +48,8 @@ public enum ExampleKind {
     PROCEDURE("sh", "kafka-\\S+ .* (INPUTS|FILE) .*--dry-run", "kafka-\\S+ --delete-offsets .* TOPIC"),
     /** Needs a stopped application. FollowedAdviceIT saves its offsets in this way. */
     SAVING_OFFSETS("sh", "kafka-consumer-groups.sh --reset-offsets --to-current .*"),
+    /** Run by GrownInputIT. */
+    GROWN_INPUT("sh", "topoxy topic INPUT --partitions COUNT"),
     /** Run by SingleSignOnIT. */
     SINGLE_SIGN_ON("sh", "oauth2-proxy .*"),
 

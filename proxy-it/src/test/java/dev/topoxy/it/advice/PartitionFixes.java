@@ -1,40 +1,28 @@
 package dev.topoxy.it.advice;
 
 import static dev.topoxy.it.advice.EndangeredApp.await;
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.topoxy.it.advice.FollowedAdviceIT.Fix;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.ToIntBiFunction;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import java.util.zip.CRC32;
-import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.NewPartitions;
 import org.apache.kafka.clients.admin.NewTopic;
-import org.apache.kafka.clients.admin.OffsetSpec;
-import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
-import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringSerializer;
-import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.streams.StreamsBuilder;
 import org.apache.kafka.streams.kstream.KStream;
-import org.apache.kafka.streams.kstream.KTable;
 import org.apache.kafka.streams.kstream.Materialized;
 import org.apache.kafka.streams.kstream.Repartitioned;
 
-/** The fixes for topics whose numbers of partitions do not fit. {@code GrownInputIT} has those for a count. */
+/** The fixes for topics whose numbers of partitions do not fit. {@code GrownInputIT} has those for an input that has grown. */
 final class PartitionFixes {
 
     private static final int OLD = 2;
@@ -42,33 +30,19 @@ final class PartitionFixes {
     private static final List<String> KEYS =
             IntStream.range(0, 24).mapToObj(number -> "key-" + number).toList();
 
-    /** The keys that get a new row after the input has grown. */
-    private static final List<String> CHANGED = KEYS.subList(0, 12);
-
     private final Operator operator;
     private final EndangeredApp app;
-    private final Admin admin;
     private final String other;
     private final Map<String, String> results = new ConcurrentHashMap<>();
-
-    /** How the producers choose the partition of a key. */
-    private ToIntBiFunction<String, Integer> partitioner =
-            (key, partitions) -> Utils.toPositive(Utils.murmur2(key.getBytes(UTF_8))) % partitions;
 
     private PartitionFixes(Operator operator, String protocol) {
         this.operator = operator.withProtocol(protocol);
         app = operator.app;
-        admin = app.around.admin();
         other = "other-" + app.name;
     }
 
     static Map<String, Fix> all() {
         Map<String, Fix> all = new LinkedHashMap<>();
-        all.put("optimized_table", operator -> new PartitionFixes(operator, "classic").optimizedTable());
-        for (String protocol : List.of("classic", "streams")) {
-            all.put("grown_table_" + protocol, operator -> new PartitionFixes(operator, protocol).grownTable());
-        }
-        all.put("other_partitioner", operator -> new PartitionFixes(operator, "streams").otherPartitioner());
         all.put("unequal_join", operator -> new PartitionFixes(operator, "streams").unequalJoin());
         all.put("other_size", operator -> new PartitionFixes(operator, "classic").otherSizeIsRolledBack());
         all.put(
@@ -78,85 +52,6 @@ final class PartitionFixes {
                 "merge_with_classic",
                 operator -> new PartitionFixes(operator, "streams").stalledMerge(Map.of("group.protocol", "classic")));
         return all;
-    }
-
-    private void grownTable() throws Exception {
-        joinTablesAndGrow(true);
-
-        operator.deploy(tableJoin(this::repartitionedTable));
-
-        assertAllRowsAreCurrent();
-    }
-
-    /** The table has no changelog, and the instance hangs. */
-    private void optimizedTable() throws Exception {
-        app.with(Map.of("topology.optimization", "all", "main.consumer.metadata.max.age.ms", 2_000));
-        joinTablesAndGrow(false);
-        operator.awaitProblem(other + " has 2 partitions for 4 tasks", "#an-input-has-grown");
-
-        operator.deploy(tableJoin(this::repartitionedTable));
-        operator.rebuild(app.input, other);
-        app.start(tableJoin(this::repartitionedTable));
-        awaitNoLag(app.input);
-        send(app.input, CHANGED, "new");
-
-        assertAllRowsAreCurrent();
-    }
-
-    private void joinTablesAndGrow(boolean stops) throws Exception {
-        create(app.input, OLD);
-        create(other, OLD);
-        send(app.input, KEYS, "old");
-        send(other, KEYS, "-1");
-        app.start(tableJoin(builder -> builder.table(app.input, Materialized.as("rows"))));
-        awaitResults(key -> "old-1");
-        awaitNoLag(app.input);
-        if (stops) {
-            operator.stop();
-        }
-        grow();
-        send(app.input, CHANGED, "new");
-    }
-
-    private KTable<String, String> repartitionedTable(StreamsBuilder builder) {
-        return builder.<String, String>stream(app.input)
-                .repartition(Repartitioned.numberOfPartitions(OLD))
-                .toTable(Materialized.as("rows"));
-    }
-
-    private Consumer<StreamsBuilder> tableJoin(Function<StreamsBuilder, KTable<String, String>> table) {
-        return builder -> table.apply(builder)
-                .join(builder.<String, String>table(other, Materialized.as("others")), String::concat)
-                .toStream()
-                .foreach(results::put);
-    }
-
-    private void assertAllRowsAreCurrent() throws Exception {
-        send(other, KEYS, "-2");
-        awaitResults(key -> CHANGED.contains(key) ? "new-2" : "old-2");
-    }
-
-    /** The producers partition as librdkafka does by default. */
-    @SuppressWarnings("removal") // A lambda can only implement the deprecated method.
-    private void otherPartitioner() throws Exception {
-        partitioner = (key, partitions) -> {
-            CRC32 checksum = new CRC32();
-            checksum.update(key.getBytes(UTF_8));
-            return (int) (checksum.getValue() % partitions);
-        };
-        create(app.input, OLD);
-        send(app.input, KEYS, "a");
-        app.start(append(UnaryOperator.identity()));
-        awaitResults(key -> "a");
-        operator.stop();
-        grow();
-        send(app.input, KEYS, "b");
-
-        operator.deploy(append(stream -> stream.repartition(Repartitioned.<String, String>numberOfPartitions(OLD)
-                .withStreamPartitioner((topic, key, value, partitions) ->
-                        Optional.of(Set.of(partitioner.applyAsInt(key, partitions)))))));
-
-        awaitResults(key -> "ab");
     }
 
     private void otherSizeIsRolledBack() throws Exception {
@@ -193,7 +88,7 @@ final class PartitionFixes {
         send(other, KEYS, "-row");
         send(app.input, KEYS, "a");
         operator.deployAndAwaitFailure(joinAfter.apply(UnaryOperator.identity()));
-        operator.awaitProblem("Call `repartition()` before the join");
+        operator.awaitProblem("first start, call `repartition()` before the join");
 
         operator.deploy(joinAfter.apply(KStream::repartition));
 
@@ -221,52 +116,15 @@ final class PartitionFixes {
         app.create(new NewTopic(topic, partitions, (short) 1));
     }
 
-    private void grow() throws Exception {
-        admin.createPartitions(Map.of(app.input, NewPartitions.increaseTo(NEW)))
-                .all()
-                .get();
-        await("the new partitions").until(() -> end(new TopicPartition(app.input, NEW - 1)) == 0);
-    }
-
-    /** A new producer knows the topic's current partitions. */
     private void send(String topic, List<String> keys, String value) throws Exception {
         try (var producer = new KafkaProducer<>(
                 Map.<String, Object>of("bootstrap.servers", app.around.brokers()),
                 new StringSerializer(),
                 new StringSerializer())) {
-            int partitions = producer.partitionsFor(topic).size();
             for (String key : keys) {
-                producer.send(new ProducerRecord<>(topic, partitioner.applyAsInt(key, partitions), key, value))
-                        .get();
+                producer.send(new ProducerRecord<>(topic, key, value)).get();
             }
         }
-    }
-
-    private long end(TopicPartition partition) throws Exception {
-        return admin.listOffsets(Map.of(partition, OffsetSpec.latest()))
-                .partitionResult(partition)
-                .get()
-                .offset();
-    }
-
-    private void awaitNoLag(String topic) {
-        await("no lag in " + topic).untilAsserted(() -> {
-            var commits = admin.listConsumerGroupOffsets(app.name)
-                    .partitionsToOffsetAndMetadata()
-                    .get();
-            for (var each : admin.describeTopics(List.of(topic))
-                    .allTopicNames()
-                    .get()
-                    .values()
-                    .iterator()
-                    .next()
-                    .partitions()) {
-                TopicPartition partition = new TopicPartition(topic, each.partition());
-                assertThat(commits.getOrDefault(partition, new OffsetAndMetadata(0))
-                                .offset())
-                        .isEqualTo(end(partition));
-            }
-        });
     }
 
     private void awaitResults(UnaryOperator<String> expected) {

@@ -204,7 +204,12 @@ class AfterTopicChangesIT {
 
         grow(id + "-in", 4);
 
-        awaitProblem(id, "partition_mismatch", id + "-other has 2 partitions for 4 tasks");
+        awaitProblem(
+                id,
+                "partition_mismatch",
+                id + "-other has 2 partitions for 4 tasks",
+                "topoxy topic " + id + "-in --partitions 4",
+                "#an-input-has-grown");
         assertThat(app.streams().state()).isEqualTo(KafkaStreams.State.REBALANCING);
     }
 

@@ -41,7 +41,8 @@ public enum ChangeRule {
             "Joined topics have different numbers of partitions",
             "%d joins have topics with different numbers of partitions",
             "%s. Kafka Streams would stop with an error.",
-            "Repartition one of the topics before the join."),
+            "If an input has grown, see docs/problems.md#an-input-has-grown. If the join is new, give it topics with the"
+                    + " same number of partitions."),
 
     /** An existing changelog or repartition topic does not have the number of partitions that its tasks need. */
     INTERNAL_PARTITIONS_DIFFER(
@@ -101,8 +102,9 @@ public enum ChangeRule {
             "Keep these steps."),
 
     /**
-     * Like {@link #STORE_REKEYED}, but the records only pass a further repartition topic. That is how a store keeps its
-     * partitions while its input grows. A named key change before that topic looks the same.
+     * Like {@link #STORE_REKEYED}, but the records only pass a further repartition topic. That serializes each key again,
+     * and partitions it by those bytes, which may not be the producer's. A named key change before that topic looks the
+     * same.
      */
     STORE_REPARTITIONED(
             POSSIBLE_LOSS,
@@ -110,8 +112,8 @@ public enum ChangeRule {
             "%s gets its records through a new repartition topic",
             "%d stores get their records through a new repartition topic",
             "Topoxy cannot see whether each record still has the same key, and reaches the same partition of the store.",
-            "If you have added `repartition()` to keep the partitions of the state while an input grows, this is"
-                    + " expected, and the deployment needs `allow` once."),
+            "Remove that topic from the topology. To let an input grow, see docs/partitions.md, and if it has already"
+                    + " grown, docs/problems.md#an-input-has-grown."),
 
     /**
      * A store is filled from different topics. The rule also applies if the store gains an input topic that the

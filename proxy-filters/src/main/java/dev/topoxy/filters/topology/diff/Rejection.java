@@ -32,9 +32,7 @@ public record Rejection(String cause, String fix, List<String> items, String det
     public static Optional<Rejection> of(String applicationId, List<Consequence> consequences) {
         List<Consequence> reasons = consequences.stream()
                 .filter(each -> !each.severity().isSafe())
-                // The fix for a new repartition topic is to deploy anyway, which must not hide another reason.
-                .sorted(Comparator.comparing(Consequence::severity)
-                        .thenComparing(each -> each.breaks(ChangeRule.STORE_REPARTITIONED)))
+                .sorted(Comparator.comparing(Consequence::severity))
                 .toList();
         if (reasons.isEmpty()) {
             return Optional.empty();

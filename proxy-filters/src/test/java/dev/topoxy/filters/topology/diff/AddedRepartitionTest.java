@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The review rejects a version that adds {@code repartition()} to let an input grow, but does not tell you to undo it. */
+/** The review rejects a version that adds {@code repartition()} before a store, and admits the copy of an input. */
 class AddedRepartitionTest {
 
     private static final Duration MINUTE = Duration.ofMinutes(1);
@@ -71,13 +71,13 @@ class AddedRepartitionTest {
 
     @ParameterizedTest
     @MethodSource("shapes")
-    void a_repartition_after_the_source_needs_allow(Shape shape) {
-        assertNeedsAllow(
+    void a_repartition_after_the_source_is_rejected(Shape shape) {
+        assertIsRejected(
                 builder -> shape.accept(builder, UnaryOperator.identity()),
                 builder -> shape.accept(builder, AddedRepartitionTest::repartition));
     }
 
-    /** Adds what the steps of {@code topoxy topic} print for a topology with generated names. */
+    /** Adds what the steps of {@code topoxy topic} print to keep state in place. */
     private static void copyOrders(StreamsBuilder builder) {
         builder.stream("orders").to("orders-by-key");
     }
@@ -91,25 +91,16 @@ class AddedRepartitionTest {
     }
 
     @Test
-    void a_table_that_reads_such_a_copy_keeps_its_store_and_shifts_no_later_name() {
-        BiConsumer<StreamsBuilder, KTable<String, String>> lookUp =
-                (builder, table) -> builder.<String, String>stream("returns")
-                        .join(table, String::concat)
-                        .groupByKey()
-                        .count();
-
-        assertIsAllowed(builder -> lookUp.accept(builder, builder.table("orders")), builder -> {
-            KTable<String, String> table =
-                    builder.table("orders-by-key", Materialized.as("orders-STATE-STORE-0000000000"));
-            table.toStream();
-            lookUp.accept(builder, table);
+    void a_table_with_a_named_store_can_read_such_a_copy() {
+        assertIsAllowed(builder -> builder.table("orders", Materialized.as("rows")), builder -> {
+            builder.table("orders-by-key", Materialized.as("rows"));
             copyOrders(builder);
         });
     }
 
     @Test
-    void a_table_that_is_read_as_a_stream_needs_allow() {
-        assertNeedsAllow(
+    void a_table_that_is_read_as_a_stream_is_rejected() {
+        assertIsRejected(
                 builder -> builder.table("orders", Materialized.as("rows")),
                 builder -> repartition(builder.stream("orders")).toTable(Materialized.as("rows")));
     }
@@ -144,28 +135,16 @@ class AddedRepartitionTest {
                 .containsExactly(ChangeRule.STORE_OPERATOR_CHANGED);
     }
 
-    @Test
-    void the_fix_is_not_to_deploy_anyway_while_there_is_another_loss() {
-        ChangeVerdict verdict = verdict(
-                builder -> {
-                    count(builder.stream("orders"));
-                    builder.stream("returns").to("archive");
-                },
-                builder -> count(repartition(builder.stream("orders"))));
-
-        assertThat(rejection(verdict).fix()).isEqualTo(ChangeRule.INPUT_REMOVED.fix());
-    }
-
     private static void assertIsAllowed(Consumer<StreamsBuilder> running, Consumer<StreamsBuilder> next) {
         assertThat(broken(verdict(running, next))).isEmpty();
     }
 
-    private static void assertNeedsAllow(Consumer<StreamsBuilder> running, Consumer<StreamsBuilder> next) {
+    private static void assertIsRejected(Consumer<StreamsBuilder> running, Consumer<StreamsBuilder> next) {
         ChangeVerdict verdict = verdict(running, next);
 
         assertThat(broken(verdict)).containsOnly(ChangeRule.STORE_REPARTITIONED);
-        assertThat(rejection(verdict).fix()).contains("`allow`");
-        assertThat(verdict.consequences()).noneMatch(each -> each.text().contains("Keep "));
+        assertThat(rejection(verdict).fix()).contains("docs/partitions.md", "docs/problems.md#an-input-has-grown");
+        assertThat(verdict.consequences()).noneMatch(each -> each.text().contains("`allow`"));
     }
 
     private static KStream<String, String> repartition(KStream<String, String> stream) {

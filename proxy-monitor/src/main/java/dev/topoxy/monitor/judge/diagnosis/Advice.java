@@ -3,6 +3,7 @@ package dev.topoxy.monitor.judge.diagnosis;
 import dev.topoxy.filters.group.Member;
 import dev.topoxy.filters.support.HumanReadable;
 import dev.topoxy.monitor.model.application.Application;
+import dev.topoxy.monitor.model.application.TaskTime;
 import dev.topoxy.monitor.model.expectation.DiagnosisTimeouts;
 import dev.topoxy.monitor.model.member.MemberState;
 import dev.topoxy.monitor.model.offset.PartitionOffsets;
@@ -40,7 +41,34 @@ final class Advice {
 
     static final String SHARED_ID = "If they are different applications, give each its own `application.id`.";
 
+    /** Replaces {@link #askForSteps} if it is unknown which input has grown. */
+    static final String ASK_FOR_STEPS =
+            "run `topoxy topic INPUT --partitions COUNT` with the input's present count for the next steps";
+
+    private static final CommandTemplate TOPIC_STEPS =
+            new CommandTemplate("topoxy topic {topic} --partitions {number}");
+
     private Advice() {}
+
+    /** Returns a clause with the command that prints the steps for an input that has grown to this size. */
+    static String askForSteps(String input, int partitions) {
+        return TOPIC_STEPS
+                .with(List.of(input, partitions))
+                .map(command -> "run `" + command + "` for the next steps")
+                .orElse(ASK_FOR_STEPS);
+    }
+
+    /**
+     * Returns the advice for topics that must have the same size, of which one may have grown.
+     *
+     * @param ask the result of {@link #askForSteps}
+     */
+    static FindingText forGrownInput(String ask) {
+        return FindingText.EMPTY
+                .nextStep("If an input has grown, stop the application, and " + ask
+                        + ": see docs/problems.md#an-input-has-grown.")
+                .caution(Caution.ADD_PARTITIONS);
+    }
 
     /** Returns why a member that sends heartbeats may have committed nothing since the given time. */
     static FindingText forBlocked(Application application, PartitionOffsets partition, Instant since) {
@@ -98,7 +126,9 @@ final class Advice {
         if (application.offsets().isShareGroup()) {
             return "add consumers";
         } else if ((tasks > 0 ? tasks : own.size()) < 2) {
-            return "ask `topoxy topic --partitions` for a safe way to more partitions, because a further instance would get none";
+            return hasState(application)
+                    ? "move to a larger topic with docs/move.md, because neither further instances nor added partitions give its state more tasks"
+                    : "ask `topoxy topic --partitions` for a safe way to more partitions, because a further instance would get none";
         } else if (isPlain
                 && own.stream().map(PartitionOffsets::topic).distinct().count() == own.size()) {
             return "spread its " + own.size() + " topics over several consumers, which the range assignor does not do";
@@ -106,6 +136,14 @@ final class Advice {
         return idle > 0
                 ? "find out why " + HumanReadable.plural(idle, isPlain ? "consumer" : "thread") + " got nothing to read"
                 : "add threads or instances";
+    }
+
+    private static boolean hasState(Application application) {
+        return TaskTime.hasStores(application)
+                || application
+                        .partialTopology()
+                        .filter(topology -> !topology.stores(application.name()).isEmpty())
+                        .isPresent();
     }
 
     /**

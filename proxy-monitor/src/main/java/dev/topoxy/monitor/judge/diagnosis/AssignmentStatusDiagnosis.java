@@ -124,7 +124,7 @@ record AssignmentStatusDiagnosis(Application application, Failure status) {
         return problem(
                 Kind.PARTITION_MISMATCH,
                 "Topics have different numbers of partitions",
-                PartitionCountDiagnosis.JOIN_ADVICE.evidence(ErrorText.quoted(status.message())));
+                PartitionCountDiagnosis.joinAdvice(application).evidence(ErrorText.quoted(status.message())));
     }
 
     private Optional<Problem> missingInternal() {

@@ -17,6 +17,8 @@ public enum Caution {
     KEEP_OFFSETS("Do not move the offsets back to them, because the stores would get all later records twice."),
     RESTART_REPEATS("It still fetches new records, which a restart would repeat."),
     ADD_PARTITIONS("Only add partitions to a topic that has never had records, because that moves its keys."),
+    REPARTITION_FOR_JOIN("After `repartition()`, the join can miss keys that your serde does not write back as the same"
+            + " bytes, or that the producers do not partition as Java's default does."),
     NEW_DISK("A new disk loses the records that no other replica has."),
     SHIFTED_STORE("A store whose generated name has shifted starts empty."),
     OLD_STATE("What the new version has processed is missing in the old state."),

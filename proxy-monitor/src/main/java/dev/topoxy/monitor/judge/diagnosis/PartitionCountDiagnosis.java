@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Finds topics of a Streams application whose partition counts do not match, under the classic protocol. No broker
@@ -25,10 +26,6 @@ import java.util.stream.Collectors;
  * A {@link SubscribedTopology} says which counts can be the reason.
  */
 final class PartitionCountDiagnosis {
-    static final FindingText JOIN_ADVICE = FindingText.EMPTY
-            .nextStep("Topics that are joined need the same number of partitions. Call `repartition()` before the join."
-                    + " If an input has grown, call it on that input: see docs/problems.md#an-input-has-grown.")
-            .caution(Caution.ADD_PARTITIONS);
 
     private PartitionCountDiagnosis() {}
 
@@ -124,10 +121,12 @@ final class PartitionCountDiagnosis {
                 || !DiagnosisTimeouts.HEARTBEAT.hasPassed(since, application.observed())) {
             return Optional.empty();
         }
-        return attempt.topology.unequalJoin(attempt.now, attempt.whenAssigned).map(join -> unequalInputs(join, since));
+        return attempt.topology
+                .unequalJoin(attempt.now, attempt.whenAssigned)
+                .map(join -> unequalInputs(application, join, since));
     }
 
-    private static Problem unequalInputs(Obstacle.UnequalJoin join, Instant since) {
+    private static Problem unequalInputs(Application application, Obstacle.UnequalJoin join, Instant since) {
         List<String> counts = join.partitions().entrySet().stream()
                 .map(input -> input.getKey() + " has " + input.getValue())
                 .toList();
@@ -137,12 +136,36 @@ final class PartitionCountDiagnosis {
                 "The assignment fails, and the inputs have different numbers of partitions",
                 FindingText.of("The application stops while it assigns its tasks, and " + HumanReadable.names(counts)
                                 + ". That is the cause if its log has a TopologyException about them.")
-                        .then(JOIN_ADVICE),
+                        .then(joinAdvice(application)),
                 since);
     }
 
-    /** Names the inputs that have the needed number of partitions, or all inputs if no count is that recent. */
-    private static String grownInput(Application application, List<Integer> needed) {
+    /**
+     * Returns the advice for joined topics whose partition counts differ. A {@code repartition()} is only advised for a
+     * first start, because it can send keys to other tasks than those that have their state.
+     */
+    static FindingText joinAdvice(Application application) {
+        FindingText text = FindingText.EMPTY.nextStep("Topics that are joined need the same number of partitions.");
+        FindingText notGrown = hasRun(application)
+                ? text.nextStep("If a new version has added the join, roll it back.")
+                : text.nextStep("If this is the first start, call `repartition()` before the join.")
+                        .caution(Caution.REPARTITION_FOR_JOIN);
+        return notGrown.then(Advice.forGrownInput(resizedInputs(application)
+                .findFirst()
+                .map(input -> Advice.askForSteps(input.topic(), input.partitions()))
+                .orElse(Advice.ASK_FOR_STEPS)));
+    }
+
+    /** Returns the inputs whose number of partitions was seen to change after the last assignment. */
+    private static Stream<Size> resizedInputs(Application application) {
+        Set<String> inputs = application.topicUse().inputs();
+        return application.topicUse().sizes().stream()
+                .filter(size -> inputs.contains(size.topic()))
+                .filter(input -> input.whenAssigned().orElse(input.partitions()) != input.partitions());
+    }
+
+    /** Returns the inputs that have the needed number of partitions, or all inputs if no count is that recent. */
+    private static List<String> suspectedInputs(Application application, List<Integer> needed) {
         TopicUse use = application.topicUse();
         List<String> inputs = use.inputs().stream()
                 .filter(topic -> !application.isInternal(topic))
@@ -152,10 +175,7 @@ final class PartitionCountDiagnosis {
                         .filter(size -> needed.contains(size.partitions()))
                         .isPresent())
                 .toList();
-        List<String> suspects = fitting.isEmpty() ? inputs : fitting;
-        return (suspects.size() > 1 ? "one of the inputs " : "the input ")
-                .concat(HumanReadable.names(suspects))
-                .strip();
+        return fitting.isEmpty() ? inputs : fitting;
     }
 
     /**
@@ -193,19 +213,27 @@ final class PartitionCountDiagnosis {
     }
 
     private static FindingText afterRun(Application application, int partitions, List<Integer> needed) {
-        Set<String> inputs = application.topicUse().inputs();
-        FindingText cause = application.topicUse().sizes().stream()
-                .filter(size -> inputs.contains(size.topic()))
-                .filter(input -> input.whenAssigned().orElse(0) == partitions && input.partitions() != partitions)
+        return resizedInputs(application)
+                .filter(input -> input.whenAssigned().orElse(0) == partitions)
                 .findFirst()
                 .map(input -> FindingText.of(input.topic() + " has gone from " + partitions + " to "
-                        + input.partitions() + " partitions, so keys have moved to other tasks."))
-                .orElse(FindingText.EMPTY.nextStep(
-                        "If a new version has changed the input or its repartitioning, roll it back, which keeps the state."
-                                + " Otherwise " + grownInput(application, needed)
-                                + " has got more partitions, so keys have moved to other tasks."));
-        return cause.nextStep("If an input has grown, keep the state: call `repartition()` with "
-                        + HumanReadable.plural(partitions, "partition") + " where the records have the state's keys.")
+                                + input.partitions() + " partitions, so keys have moved to other tasks.")
+                        .nextStep("Stop the application, and " + Advice.askForSteps(input.topic(), input.partitions())
+                                + "."))
+                .orElseGet(() -> afterUnseenChange(suspectedInputs(application, needed), needed))
                 .caution(Caution.GROWN_INPUT);
+    }
+
+    private static FindingText afterUnseenChange(List<String> suspects, List<Integer> needed) {
+        String input = (suspects.size() > 1 ? "one of the inputs " : "the input ")
+                .concat(HumanReadable.names(suspects))
+                .strip();
+        String ask = suspects.size() == 1 && needed.size() == 1
+                ? Advice.askForSteps(suspects.get(0), needed.get(0))
+                : Advice.ASK_FOR_STEPS;
+        return FindingText.EMPTY
+                .nextStep("If a new version has changed the input or its repartitioning, roll it back, which keeps the"
+                        + " state. Otherwise " + input + " has got more partitions, so keys have moved to other tasks.")
+                .nextStep("In that case, stop the application, and " + ask + ".");
     }
 }

@@ -48,8 +48,8 @@ public final class StalledTaskDiagnosis {
                 .size(input.topic())
                 .map(TopicUse.Size::seen)
                 .filter(since -> DiagnosisTimeouts.BLOCKED.hasPassed(since, application.observed()))
-                .flatMap(since ->
-                        missingTablePartition(application, input).map(stall -> cannotRestore(stall, input, since)));
+                .flatMap(since -> missingTablePartition(application, input)
+                        .map(stall -> cannotRestore(application, stall, input, since)));
     }
 
     /** The admin client only asks about an input to find the end of a table's changelog, and retries while it finds none. */
@@ -73,15 +73,20 @@ public final class StalledTaskDiagnosis {
                 .flatMap(layout -> layout.stallOf(input.topic(), input.partition()));
     }
 
-    private static Problem cannotRestore(Obstacle.MissingPartitions stall, PartitionOffsets input, Instant since) {
+    private static Problem cannotRestore(
+            Application application, Obstacle.MissingPartitions stall, PartitionOffsets input, Instant since) {
         String title = "Topic " + stall.topic() + " has " + HumanReadable.plural(stall.partitions(), "partition")
                 + " for " + stall.tasks() + " tasks";
+        String ask = application
+                .topicUse()
+                .size(input.topic())
+                .map(size -> Advice.askForSteps(size.topic(), size.partitions()))
+                .orElse(Advice.ASK_FOR_STEPS);
         FindingText text = FindingText.of("The task for partition " + input.partition() + " of " + input.topic()
                         + " cannot start, because it restores a table from that partition of " + stall.topic()
                         + ", which does not exist.")
-                .nextStep("A table needs as many partitions as the topics that it is joined or merged with. If one of"
-                        + " them has grown, see docs/problems.md#an-input-has-grown.")
-                .caution(Caution.ADD_PARTITIONS);
+                .nextStep("A table needs as many partitions as the topics that it is joined or merged with.")
+                .then(Advice.forGrownInput(ask));
         return Problem.of(Problem.Kind.PARTITION_MISMATCH, stall.topic(), title, text, since)
                 .inTopic(stall.topic())
                 .withCommand(ShellCommand.DESCRIBE_TOPIC, stall.topic());

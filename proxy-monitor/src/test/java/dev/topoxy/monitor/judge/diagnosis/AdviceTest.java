@@ -6,10 +6,12 @@ import static dev.topoxy.monitor.observe.activity.Activity.REBALANCING;
 import static dev.topoxy.monitor.observe.activity.Activity.WAITING_FOR_BROKER;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.topoxy.filters.coordinator.version.ObservedTopologyState;
 import dev.topoxy.filters.group.GroupKind;
 import dev.topoxy.filters.group.Member;
 import dev.topoxy.filters.group.Protocol;
 import dev.topoxy.filters.group.Tasks;
+import dev.topoxy.filters.topology.PartialTopology;
 import dev.topoxy.monitor.model.application.Application;
 import dev.topoxy.monitor.model.offset.PartitionOffsets;
 import dev.topoxy.monitor.model.offset.PartitionOffsets.Backlog;
@@ -28,6 +30,7 @@ import dev.topoxy.monitor.observe.offset.RecentReads.Point;
 import dev.topoxy.monitor.observe.telemetry.ApplicationMetrics;
 import dev.topoxy.monitor.observe.telemetry.ApplicationMetrics.StreamThread;
 import dev.topoxy.monitor.observe.traffic.GroupErrors;
+import dev.topoxy.monitor.observe.traffic.TopicUse;
 import dev.topoxy.monitor.observe.traffic.Transactions;
 import dev.topoxy.monitor.observe.traffic.Transactions.Abort;
 import dev.topoxy.monitor.testkit.Offsets;
@@ -60,6 +63,7 @@ class AdviceTest {
     private final List<StreamThread> reports = new ArrayList<>();
     private final List<Member> members = new ArrayList<>(
             List.of(Member.builder("m1", CLIENT, "10.42.3.18", NOW).build()));
+    private final List<TopicUse.Use> topicUses = new ArrayList<>();
     private GroupKind kind = GroupKind.STREAMS;
 
     /** Adds a thread that has done one thing after the other in the last two minutes, each for the same time. */
@@ -85,6 +89,7 @@ class AdviceTest {
                         Optional.empty()))
                 .reported(Optional.of(new ApplicationMetrics(
                         reports, List.of(), List.of(), List.of(), List.of(), List.of(), List.of())))
+                .topicUse(new TopicUse(topicUses, List.of(), Optional.empty(), Optional.empty()))
                 .activity(new GroupActivity(threads, List.of(), Optional.empty(), Optional.empty()));
     }
 
@@ -169,7 +174,27 @@ class AdviceTest {
         thread(1, PROCESSING);
 
         assertThat(behindIn(2)).endsWith("Speed up that code, or add threads or instances.");
-        assertThat(behindIn(1)).contains("more partitions").doesNotContain("add threads");
+        assertThat(behindIn(1)).contains("topoxy topic --partitions").doesNotContain("add threads", "docs/move.md");
+    }
+
+    @Test
+    void state_that_needs_more_tasks_is_sent_to_a_move() {
+        thread(1, PROCESSING);
+        topicUses.add(new TopicUse.Use("shop-totals-changelog", TopicUse.Kind.WRITTEN, NOW));
+
+        assertThat(behindIn(2)).contains("add threads or instances");
+        assertThat(behindIn(1)).contains("docs/move.md").doesNotContain("topoxy topic", "add threads");
+    }
+
+    @Test
+    void a_store_that_only_the_topology_shows_counts_as_state() {
+        PartialTopology topology = new PartialTopology(List.of(new PartialTopology.Subtopology(
+                "0", List.of("payments"), List.of(), List.of(), List.of(), List.of("shop-totals-changelog"))));
+        Application shop = shop().topology(new ObservedTopologyState(
+                        Optional.of(topology), NOW, Optional.empty(), Optional.empty(), List.of()))
+                .build();
+
+        assertThat(Advice.forScaling(shop, Optional.of("m1"))).contains("docs/move.md");
     }
 
     @Test

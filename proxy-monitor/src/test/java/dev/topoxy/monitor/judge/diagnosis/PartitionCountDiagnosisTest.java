@@ -57,13 +57,13 @@ class PartitionCountDiagnosisTest {
         join(6, 6, 6);
         assertThat(problems(Optional.empty()).get(0).text())
                 .contains("first start", "raise it to 6", Caution.ADD_PARTITIONS.template())
-                .doesNotContain("roll it back", "repartition()");
+                .doesNotContain("roll it back", "repartition()", "topoxy topic");
 
         shop.assigned();
         join(8, 8, 8);
         assertThat(problems(Optional.empty()).get(0).text())
-                .contains("repartition()")
-                .doesNotContain("first start", "raise it");
+                .contains("topoxy topic INPUT --partitions COUNT", "#an-input-has-grown")
+                .doesNotContain("first start", "raise it", "repartition()");
     }
 
     @Test
@@ -106,8 +106,38 @@ class PartitionCountDiagnosisTest {
         join(4, 2, 2);
 
         assertThat(problems(Optional.of(TOPOLOGY)).get(0).text())
-                .contains("orders has gone from 2 to 4")
-                .doesNotContain("alerts");
+                .contains("orders has gone from 2 to 4", "`topoxy topic orders --partitions 4`", "#an-input-has-grown")
+                .doesNotContain("alerts", "repartition()");
+    }
+
+    @Test
+    void the_only_input_that_has_the_needed_size_is_in_the_command() {
+        join(3, 3, 3);
+        shop.assigned();
+
+        join(3, 3, 8);
+
+        assertThat(PartitionCountDiagnosis.wrongSize(
+                                application(Optional.empty()), CHANGELOG, 2, List.of(8), scene.instant())
+                        .text())
+                .contains("roll it back", "`topoxy topic prices --partitions 8`");
+    }
+
+    @Test
+    void a_repartition_before_a_join_is_only_advised_for_a_first_start() {
+        join(2, 2, 2);
+        assertThat(PartitionCountDiagnosis.joinAdvice(application(Optional.empty()))
+                        .whole())
+                .contains(
+                        "first start", "repartition()", Caution.REPARTITION_FOR_JOIN.template(), "#an-input-has-grown");
+
+        shop.assigned();
+        join(2, 4, 2);
+
+        assertThat(PartitionCountDiagnosis.joinAdvice(application(Optional.empty()))
+                        .whole())
+                .contains("`topoxy topic returns --partitions 4`", "#an-input-has-grown")
+                .doesNotContain("repartition()");
     }
 
     /** Lets the leader look at its inputs and at a changelog with 2 partitions. */
@@ -121,11 +151,15 @@ class PartitionCountDiagnosisTest {
     }
 
     private List<Problem> problems(Optional<PartialTopology> seen) {
-        return PartitionCountDiagnosis.of(Application.builder("shop", scene.instant())
+        return PartitionCountDiagnosis.of(application(seen));
+    }
+
+    private Application application(Optional<PartialTopology> seen) {
+        return Application.builder("shop", scene.instant())
                 .topology(
                         new ObservedTopologyState(seen, scene.instant(), Optional.empty(), Optional.empty(), List.of()))
                 .topicUse(scene.topicUse("shop"))
                 .errors(scene.errors("shop"))
-                .build());
+                .build();
     }
 }

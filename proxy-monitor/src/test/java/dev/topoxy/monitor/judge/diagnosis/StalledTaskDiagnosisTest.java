@@ -54,7 +54,11 @@ class StalledTaskDiagnosisTest {
                 .satisfies(problem -> {
                     assertThat(problem.kind()).isEqualTo(Problem.Kind.PARTITION_MISMATCH);
                     assertThat(problem.title()).contains("small has 2 partitions for 4 tasks");
-                    assertThat(problem.text()).contains("partition 2 of large");
+                    assertThat(problem.text())
+                            .contains(
+                                    "partition 2 of large",
+                                    "`topoxy topic large --partitions 4`",
+                                    "#an-input-has-grown");
                 });
     }
 
