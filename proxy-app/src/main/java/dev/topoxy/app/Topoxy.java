@@ -40,7 +40,7 @@ import org.slf4j.LoggerFactory;
  * printed without a stack trace.
  *
  * <p>The exit code is 0 for success, 1 if the program could not run, and 2 for invalid options or an invalid
- * configuration. It is 4 if a topology was rejected, or if an audit has found that data may be lost. If a second
+ * configuration. It is 4 if a check has answered no, as when a topology is rejected or data may be lost. If a second
  * SIGTERM or SIGINT cuts the shutdown short, the exit code is 128 plus the signal's number.
  */
 public final class Topoxy {

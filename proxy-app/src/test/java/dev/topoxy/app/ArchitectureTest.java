@@ -95,6 +95,8 @@ class ArchitectureTest {
                     "CoordinatorCache QueryClient QueryNetworkClient TimedSelector",
                     // Client metrics, with the shaded Protobuf
                     "OtlpForwarder ResourceAttributes ReportReceiver",
+                    // The producer's partitioner and size check, and a first request that fails without retries
+                    "CopyCheck CheckCopyCommand",
                     // Utilities
                     "FleetLayout Leaders LegalTopicNames RateLimitedLog SessionResumption")
             .flatMap(names -> Stream.of(names.split(" ")))

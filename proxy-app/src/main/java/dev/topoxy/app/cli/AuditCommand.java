@@ -1,8 +1,6 @@
 package dev.topoxy.app.cli;
 
 import dev.topoxy.app.config.CommandLineSetting;
-import dev.topoxy.app.config.ConfigLoader;
-import dev.topoxy.app.config.InvalidConfigException;
 import dev.topoxy.app.config.cluster.ClusterConfig;
 import dev.topoxy.app.json.JsonRecords;
 import dev.topoxy.core.log.LogText;
@@ -14,12 +12,10 @@ import dev.topoxy.monitor.observe.query.AdminQueries;
 import dev.topoxy.monitor.observe.query.BrokerClientConnector;
 import dev.topoxy.monitor.observe.query.Brokers;
 import dev.topoxy.monitor.report.command.ClusterAudit;
-import dev.topoxy.monitor.share.fleet.Mode;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.EnumSet;
 import java.util.List;
@@ -49,19 +45,13 @@ final class AuditCommand extends Command {
     /** Limits a broker's response to 1/16 of the heap, because a decoded response is several times larger. */
     private static final int RESPONSE_DIVISOR = 16;
 
-    /** The default request timeout of Kafka's clients. Some managed services need more than 20 seconds. */
-    private static final Duration TIMEOUT = Duration.ofSeconds(30);
-
     AuditCommand() {
         super("audit", "Print the risks and the lag of a cluster's applications. Changes nothing.");
     }
 
     @Override
     Options options() {
-        return new Options()
-                .addOption(RunOptions.option(CommandLineSetting.BOOTSTRAP_SERVERS))
-                .addOption(RunOptions.option(CommandLineSetting.COMMAND_CONFIG))
-                .addOption(RunOptions.option(CommandLineSetting.ALLOW_PLAINTEXT))
+        return BrokerOptions.options()
                 .addOption(CommandArguments.value(APPLICATIONS, "IDS", "Only these applications, separated by commas."))
                 .addOption(
                         CommandArguments.value(IGNORE, "KINDS", "Kinds of risks that you accept, separated by commas."))
@@ -92,7 +82,7 @@ final class AuditCommand extends Command {
         Set<Risk.Kind> ignored = ignored(options);
         Set<String> wanted = list(options, APPLICATIONS);
         Set<String> windowed = list(options, WINDOWED);
-        ClusterConfig cluster = cluster(options, environment);
+        ClusterConfig cluster = BrokerOptions.cluster(options, environment);
         Optional<String> login =
                 Optional.ofNullable(options.getOptionValue(CommandLineSetting.COMMAND_CONFIG.option()));
         MutedLog log = new MutedLog(environment);
@@ -143,60 +133,18 @@ final class AuditCommand extends Command {
         return kinds;
     }
 
-    /**
-     * Builds the cluster's configuration from the options. It uses the mode {@code viewer} with discovery enabled,
-     * because that mode also relays no clients and queries the brokers with Topoxy's own login.
-     */
-    private static ClusterConfig cluster(CommandLine options, Map<String, String> environment) throws CommandException {
-        Map<CommandLineSetting, String> settings = new RunOptions(options).settings();
-        if (settings.isEmpty()) {
-            throw CommandException.usage(
-                    "set --bootstrap-servers to a broker address, or --command-config to a client.properties");
-        }
-        settings.put(CommandLineSetting.MODE, JsonRecords.word(Mode.VIEWER));
-        settings.put(CommandLineSetting.DISCOVER, "true");
-        // This port is never opened. It is set so that the environment variable for the admin address, which may be
-        // meant for a proxy, cannot make the configuration invalid.
-        settings.put(CommandLineSetting.ADMIN_LISTEN, "127.0.0.1:9190");
-        try {
-            return new ConfigLoader(RunOptions.home(), environment, true)
-                    .fromOptions(settings)
-                    .clusters()
-                    .get(0);
-        } catch (InvalidConfigException e) {
-            throw CommandException.usage("the configuration is invalid:\n" + String.join("\n", e.errors()));
-        }
-    }
-
     private ClusterAudit audit(ClusterConfig cluster, Set<String> wanted) throws CommandException {
         int maxResponseBytes =
                 (int) Math.min(Integer.MAX_VALUE, Runtime.getRuntime().maxMemory() / RESPONSE_DIVISOR);
         try (ProgressLine progress = progress();
-                Brokers brokers = new BrokerClientConnector(cluster.access(), TIMEOUT).open(maxResponseBytes);
+                Brokers brokers =
+                        new BrokerClientConnector(cluster.access(), BrokerOptions.TIMEOUT).open(maxResponseBytes);
                 AdminConnection connection =
-                        new AdminConnection(cluster.name(), TIMEOUT, ModelClock.SYSTEM::nanoTime)) {
+                        new AdminConnection(cluster.name(), BrokerOptions.TIMEOUT, ModelClock.SYSTEM::nanoTime)) {
             connection.configure(Optional.of(cluster.access()));
             return ClusterAudit.run(brokers, new AdminQueries(connection), wanted, ModelClock.SYSTEM, progress::show);
         } catch (IOException | KafkaException e) {
-            throw CommandException.failure("cannot audit the cluster: " + explain(cluster, e));
-        }
-    }
-
-    /**
-     * Explains a failure by running the checks of {@code topoxy doctor}, because Kafka's clients do not tell which step
-     * of a connection has failed. The exception's message is not shown, because login errors may contain secrets.
-     */
-    private static String explain(ClusterConfig cluster, Exception failure) {
-        try {
-            return new Doctor(cluster, Mode.VIEWER, Optional.empty())
-                    .whyNoAccess()
-                    .map(DoctorFinding::sentences)
-                    .orElse("the brokers have not answered ("
-                            + failure.getClass().getSimpleName()
-                            + "). Try again, or raise -Xmx in TOPOXY_JVM_OPTS if the cluster is very large.");
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            return "interrupted";
+            throw CommandException.failure("cannot audit the cluster: " + BrokerOptions.explain(cluster, e));
         }
     }
 

@@ -40,6 +40,7 @@ public abstract class Command {
                         new TopCommand(),
                         new ExplainCommand(),
                         new TopicCommand(),
+                        new CheckCopyCommand(),
                         new AuditCommand()),
                 new Category(
                         "Work with topologies",

@@ -10,6 +10,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
+import java.util.function.LongConsumer;
 import org.apache.kafka.clients.ClientResponse;
 import org.apache.kafka.clients.KafkaClient;
 import org.apache.kafka.clients.consumer.ConsumerConfig;
@@ -36,8 +37,19 @@ public final class BoundedConsumer {
 
     private BoundedConsumer() {}
 
+    /** Learns which offsets hold a transaction marker. A consumer skips them silently, like those of deleted records. */
+    public interface MarkerListener {
+        /** Is called by the polling thread for each marker that is fetched, so perhaps more than once. */
+        void onMarker(int partition, long offset);
+    }
+
     /** Creates a consumer like {@code new KafkaConsumer<>(settings)}, for partitions that are assigned manually. */
     public static <K, V> KafkaConsumer<K, V> create(Map<String, Object> settings) {
+        return reportingMarkers(settings, (partition, offset) -> {});
+    }
+
+    /** Like {@link #create}, for a consumer of a single topic. */
+    public static <K, V> KafkaConsumer<K, V> reportingMarkers(Map<String, Object> settings, MarkerListener markers) {
         Map<String, Object> classic = new HashMap<>(settings);
         // The protocol selects the consumer's implementation, even without a group.
         classic.put(ConsumerConfig.GROUP_PROTOCOL_CONFIG, "classic");
@@ -48,7 +60,7 @@ public final class BoundedConsumer {
             Object delegate = field(consumer, "delegate").get(consumer);
             Object network = field(delegate, "client").get(delegate);
             Field client = field(network, "client");
-            client.set(network, bounded((KafkaClient) client.get(network)));
+            client.set(network, bounded((KafkaClient) client.get(network), markers));
             return consumer;
         } catch (ReflectiveOperationException e) {
             consumer.close();
@@ -62,30 +74,34 @@ public final class BoundedConsumer {
         return field;
     }
 
-    private static KafkaClient bounded(KafkaClient client) {
+    private static KafkaClient bounded(KafkaClient client, MarkerListener markers) {
         return overriding(KafkaClient.class, client, "poll", arguments -> {
             List<ClientResponse> responses = client.poll((long) arguments[0], (long) arguments[1]);
             for (ClientResponse response : responses) {
                 if (response.responseBody() instanceof FetchResponse fetch) {
-                    fetch.data().responses().forEach(BoundedConsumer::replaceRecords);
+                    fetch.data().responses().forEach(topic -> replaceRecords(topic, markers));
                 }
             }
             return responses;
         });
     }
 
-    private static void replaceRecords(FetchableTopicResponse topic) {
+    private static void replaceRecords(FetchableTopicResponse topic, MarkerListener markers) {
         for (PartitionData partition : topic.partitions()) {
             if (partition.records() instanceof MemoryRecords records && records.sizeInBytes() > 0) {
-                partition.setRecords(overriding(Records.class, records, "batches", none -> batches(records)));
+                LongConsumer onMarker = offset -> markers.onMarker(partition.partitionIndex(), offset);
+                partition.setRecords(overriding(Records.class, records, "batches", none -> batches(records, onMarker)));
             }
         }
     }
 
-    private static List<RecordBatch> batches(MemoryRecords records) {
+    private static List<RecordBatch> batches(MemoryRecords records, LongConsumer onMarker) {
         List<RecordBatch> batches = new ArrayList<>();
         ByteBuffer rest = records.buffer();
         for (RecordBatch batch : records.batches()) {
+            if (batch.isControlBatch()) {
+                onMarker.accept(batch.baseOffset());
+            }
             ByteBuffer bytes = Blocks.take(rest, batch.sizeInBytes());
             batches.add(
                     overriding(RecordBatch.class, batch, "streamingIterator", any -> new BatchReader(batch, bytes)));

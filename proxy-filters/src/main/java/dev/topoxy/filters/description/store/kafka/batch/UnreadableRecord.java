@@ -34,6 +34,11 @@ public record UnreadableRecord(String topic, int partition, long offset, Optiona
                         new String(reason, StandardCharsets.UTF_8)));
     }
 
+    /** Returns whether a record is a substitute, in a topic whose own records may have a header of the same name. */
+    public static boolean isSubstitute(ConsumerRecord<?, ?> record) {
+        return record.serializedValueSize() == 0 && record.headers().lastHeader(HEADER) != null;
+    }
+
     /** Logs a warning, unless this record has been named recently. */
     public void warn() {
         log.warn(

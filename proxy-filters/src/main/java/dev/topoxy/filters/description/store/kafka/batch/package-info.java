@@ -1,5 +1,6 @@
 /**
- * Reads the record batches of Topoxy's own topics with bounded memory, whatever their content and codec.
+ * Reads record batches with bounded memory, whatever their content and codec: those of Topoxy's own topics, and those
+ * that {@code topoxy check-copy} checks.
  *
  * <p>Kafka's consumer is not enough for topics that many teams write to. It allocates whatever size a compressed record
  * declares, it never gets past a batch that it cannot read, and three of its four codecs need native libraries, which it
