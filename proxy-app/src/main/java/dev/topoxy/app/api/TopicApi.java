@@ -21,7 +21,7 @@ record TopicApi(ClusterLookup clusters) {
 
     private TopicUsers topic(AdminRequest request) {
         String topic = request.argument("topic");
-        Optional<TopicChange> change = change(request, topic);
+        Optional<TopicChange> change = change(request);
         Confirmations confirmed =
                 request.parameter("confirm").map(TopicApi::confirmations).orElse(Confirmations.NONE);
         TopicReport report = new TopicReport(clusters.applications(request), topic);
@@ -41,15 +41,14 @@ record TopicApi(ClusterLookup clusters) {
         }
     }
 
-    private static Optional<TopicChange> change(AdminRequest request, String topic) {
+    private static Optional<TopicChange> change(AdminRequest request) {
         Optional<String> deleted = request.parameter(IF_DELETED);
         boolean hasPartitions = request.parameter(IF_PARTITIONS).isPresent();
         if (deleted.isPresent() && (hasPartitions || !deleted.get().equals("true"))) {
             throw HttpException.badRequest("Set either " + IF_DELETED + "=true, or " + IF_PARTITIONS + " to a number.");
         }
         return hasPartitions
-                ? Optional.of(
-                        new TopicChange.AddPartitions(topic, request.number(IF_PARTITIONS, 1, 1, Integer.MAX_VALUE)))
-                : deleted.map(any -> new TopicChange.Delete(topic));
+                ? Optional.of(new TopicChange.AddPartitions(request.number(IF_PARTITIONS, 1, 1, Integer.MAX_VALUE)))
+                : deleted.map(any -> new TopicChange.Delete());
     }
 }

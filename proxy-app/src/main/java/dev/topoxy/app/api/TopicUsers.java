@@ -1,20 +1,22 @@
 package dev.topoxy.app.api;
 
-import dev.topoxy.monitor.judge.impact.Condition.Name;
+import dev.topoxy.app.json.JsonRecords;
 import dev.topoxy.monitor.judge.impact.Confirmations;
+import dev.topoxy.monitor.judge.impact.Growth.Stage;
 import dev.topoxy.monitor.judge.impact.GrowthPlan;
 import dev.topoxy.monitor.judge.impact.Impact.Outcome;
+import dev.topoxy.monitor.judge.impact.MoveCase;
+import dev.topoxy.monitor.judge.impact.Requirement;
+import dev.topoxy.monitor.judge.impact.Requirement.Status;
 import dev.topoxy.monitor.judge.impact.Step.Kind;
-import dev.topoxy.monitor.judge.impact.Step.Status;
 import dev.topoxy.monitor.judge.impact.TopicChange;
 import dev.topoxy.monitor.model.topic.ApplicationTopics.Role;
 import dev.topoxy.monitor.model.topic.ApplicationTopics.Source;
+import dev.topoxy.monitor.report.command.ChangePrediction;
 import dev.topoxy.monitor.report.command.TopicReport;
-import dev.topoxy.monitor.report.command.TopicReport.Prediction;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -51,32 +53,44 @@ public record TopicUsers(
      *
      * @param steps the way to more partitions; empty for a deletion, and if there are obstacles
      * @param obstacles why there is no safe way to more partitions
+     * @param stage null for a deletion
+     * @param moves how the state of each reader would get to a new topic
+     * @param hasAllRecords whether the topic still has each record that was written to it; null if that is unknown
      */
-    public record Change(Result result, List<Impact> impacts, List<Step> steps, List<String> obstacles) {
+    public record Change(
+            Result result,
+            List<Impact> impacts,
+            List<Step> steps,
+            List<String> obstacles,
+            @Nullable Stage stage,
+            List<Move> moves,
+            @Nullable Boolean hasAllRecords) {}
 
-        /** A proxy of 0.9.0 sends no plan. */
-        public Change {
-            steps = Objects.requireNonNullElse(steps, List.of());
-            obstacles = Objects.requireNonNullElse(obstacles, List.of());
-        }
-    }
-
+    /**
+     * One step of one team.
+     *
+     * @param application null if the step is for the owner of the topic
+     * @param isDue whether it is the step that its team can take now
+     * @param condition the name of the application's condition that completes the step
+     * @param confirmation the item of the parameter {@code confirm} that completes the step
+     */
     public record Step(
+            int number,
+            String name,
+            String title,
             Kind kind,
             @Nullable String application,
             Status status,
+            boolean isDue,
             String text,
             @Nullable String condition,
+            @Nullable String confirmation,
             List<String> code,
             @Nullable String command) {}
 
-    public record Impact(String application, Outcome outcome, String reason, List<Condition> conditions) {
+    public record Move(String application, List<MoveCase> cases) {}
 
-        /** A proxy of 0.9.0 sends no conditions. */
-        public Impact {
-            conditions = Objects.requireNonNullElse(conditions, List.of());
-        }
-    }
+    public record Impact(String application, Outcome outcome, String reason, List<Condition> conditions) {}
 
     public record Condition(String name, String statement, boolean confirmed) {}
 
@@ -92,7 +106,10 @@ public record TopicUsers(
                 .flatMap(user -> user.getValue().stream()
                         .map(use -> new Use(user.getKey(), use.role(), use.source(), Numbers.seconds(use.lastSeen()))))
                 .toList();
-        Optional<Prediction> prediction = change.map(planned -> report.predict(planned, confirmed));
+        ChangePrediction prediction = new ChangePrediction(report);
+        Optional<Change> predicted = change.map(planned -> planned instanceof TopicChange.AddPartitions add
+                ? growth(prediction.ofGrowth(add, confirmed), confirmed, prediction.hasAllRecords())
+                : deletion(prediction, planned));
         List<String> gaps = change.map(report::gaps).orElseGet(report::gaps);
         return new TopicUsers(
                 topic,
@@ -105,37 +122,61 @@ public record TopicUsers(
                 report.skipped(),
                 gaps,
                 report.limits(change),
-                prediction.map(known -> change(known, confirmed, gaps)).orElse(null));
+                predicted.orElse(null));
     }
 
-    private static Change change(Prediction prediction, Confirmations confirmed, List<String> gaps) {
-        List<Impact> impacts = impacts(prediction, confirmed);
-        GrowthPlan plan = prediction.plan().orElse(new GrowthPlan(List.of(), List.of()));
-        List<Step> steps = plan.steps().stream()
-                .map(step -> new Step(
-                        step.kind(),
-                        step.application().orElse(null),
-                        step.status(),
-                        step.text(),
-                        step.condition().map(Name::word).orElse(null),
-                        step.code(),
-                        step.command().orElse(null)))
-                .toList();
-        return new Change(result(impacts, gaps), impacts, steps, plan.obstacles());
-    }
-
-    private static List<Impact> impacts(Prediction prediction, Confirmations confirmed) {
+    private static Change deletion(ChangePrediction prediction, TopicChange change) {
         List<Impact> impacts = new ArrayList<>();
-        prediction.impacts().forEach((application, impact) -> {
-            List<Condition> conditions = impact.conditions().stream()
+        prediction
+                .ofDeletion()
+                .forEach((name, impact) -> impacts.add(new Impact(name, impact.outcome(), impact.reason(), List.of())));
+        boolean isSafe = prediction.report().gaps(change).isEmpty()
+                && impacts.stream().allMatch(impact -> impact.outcome == Outcome.FINE);
+        return new Change(result(isSafe, impacts), impacts, List.of(), List.of(), null, List.of(), null);
+    }
+
+    private static Change growth(GrowthPlan plan, Confirmations confirmed, Optional<Boolean> hasAllRecords) {
+        List<Impact> impacts = new ArrayList<>();
+        List<Move> moves = new ArrayList<>();
+        plan.verdicts().forEach((application, verdict) -> {
+            List<Condition> conditions = verdict.conditions().stream()
                     .map(each -> new Condition(
                             each.name().word(),
                             each.statement(),
                             confirmed.of(application).contains(each.name())))
                     .toList();
-            impacts.add(new Impact(application, impact.outcome(), impact.reason(), conditions));
+            impacts.add(new Impact(
+                    application, verdict.impact().outcome(), verdict.impact().reason(), conditions));
+            if (!verdict.moveCases().isEmpty()) {
+                moves.add(new Move(application, List.copyOf(verdict.moveCases())));
+            }
         });
-        return impacts;
+        return new Change(
+                result(plan.isSafe(), impacts),
+                impacts,
+                plan.steps().stream().map(entry -> step(entry, plan)).toList(),
+                plan.obstacles(),
+                plan.stage(),
+                moves,
+                hasAllRecords.orElse(null));
+    }
+
+    private static Step step(GrowthPlan.Entry entry, GrowthPlan plan) {
+        Requirement step = entry.requirement();
+        Optional<String> condition = step.condition().map(each -> each.name().word());
+        return new Step(
+                step.step().number(),
+                JsonRecords.word(step.step()),
+                step.step().title(),
+                step.step().kind(),
+                step.application().orElse(null),
+                step.status(),
+                entry.isDue(),
+                step.instruction().text(),
+                condition.filter(any -> step.application().isPresent()).orElse(null),
+                condition.map(name -> plan.teamOf(step) + ":" + name).orElse(null),
+                step.instruction().code(),
+                step.instruction().command().orElse(null));
     }
 
     private static List<String> applications(List<Use> uses, Predicate<Role> roles) {
@@ -146,12 +187,10 @@ public record TopicUsers(
                 .toList();
     }
 
-    private static Result result(List<Impact> impacts, List<String> gaps) {
-        if (impacts.stream().anyMatch(impact -> impact.outcome.breaks())) {
-            return Result.BREAKS;
+    private static Result result(boolean isSafe, List<Impact> impacts) {
+        if (isSafe) {
+            return Result.SAFE;
         }
-        return gaps.isEmpty() && impacts.stream().allMatch(impact -> impact.outcome == Outcome.FINE)
-                ? Result.SAFE
-                : Result.UNKNOWN;
+        return impacts.stream().anyMatch(impact -> impact.outcome.breaks()) ? Result.BREAKS : Result.UNKNOWN;
     }
 }

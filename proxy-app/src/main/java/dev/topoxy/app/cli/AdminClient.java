@@ -10,6 +10,7 @@ import dev.topoxy.app.api.ClusterList;
 import dev.topoxy.app.json.JsonRecords;
 import dev.topoxy.core.address.HostPort;
 import dev.topoxy.core.log.LogText;
+import dev.topoxy.monitor.judge.diagnosis.CommandTemplate;
 import java.io.IOException;
 import java.net.URI;
 import java.net.URLEncoder;
@@ -24,6 +25,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLException;
 import org.apache.commons.cli.CommandLine;
 import org.apache.commons.cli.Option;
@@ -63,6 +65,16 @@ final class AdminClient {
     /** Returns the option for {@link #cluster}. */
     static Option clusterOption() {
         return CommandArguments.value(CLUSTER, "NAME", "Required if there are several clusters.");
+    }
+
+    /** Returns the given options that name the server and the cluster, as words for a shell. */
+    static List<String> connectionArguments(CommandLine given) {
+        Options connection = options().addOption(clusterOption());
+        return Stream.of(given.getOptions())
+                .filter(option -> connection.hasLongOption(option.getLongOpt()))
+                .map(option -> "--" + option.getLongOpt()
+                        + (option.hasArg() ? " " + CommandTemplate.quote(option.getValue()) : ""))
+                .toList();
     }
 
     /** Creates a client for the server in the options, with the token from the environment. */

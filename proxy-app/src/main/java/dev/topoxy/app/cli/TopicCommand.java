@@ -8,7 +8,7 @@ import dev.topoxy.app.json.JsonRecords;
 import dev.topoxy.core.log.LogText;
 import dev.topoxy.filters.support.HumanReadable;
 import dev.topoxy.monitor.judge.impact.Confirmations;
-import dev.topoxy.monitor.judge.impact.Step;
+import dev.topoxy.monitor.judge.impact.Growth.Stage;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -25,6 +25,7 @@ final class TopicCommand extends Command {
     private static final String PARTITIONS = "partitions";
     private static final String DELETE = "delete";
     private static final String CONFIRM = "confirm";
+    private static final String ALL_STEPS = "all-steps";
 
     /** The exit code if the change would break an application. */
     private static final int BREAKS = 4;
@@ -38,10 +39,10 @@ final class TopicCommand extends Command {
         return AdminClient.options()
                 .addOption(AdminClient.clusterOption())
                 .addOption(CommandArguments.topic())
-                .addOption(
-                        CommandArguments.value(PARTITIONS, "N", "Print the way to N partitions, and how far you are."))
+                .addOption(CommandArguments.value(PARTITIONS, "N", "Print the next steps on the way to N partitions."))
                 .addOption(CommandArguments.value(
-                        CONFIRM, "LIST", "The conditions that hold, each as APPLICATION:CONDITION."))
+                        CONFIRM, "LIST", "What you have checked or done, each as NAME:CONDITION."))
+                .addOption(CommandArguments.flag(ALL_STEPS, "Print all steps, and not only the next ones."))
                 .addOption(CommandArguments.flag(DELETE, "Check the deletion of the topic."))
                 .addOption(CommandArguments.choice("format", "FORMAT", FORMATS));
     }
@@ -68,34 +69,37 @@ final class TopicCommand extends Command {
         JsonNode response = AdminClient.json(client.get(
                 "clusters/" + AdminClient.encode(client.cluster()) + "/topics/" + AdminClient.encode(topic) + query));
         TopicUsers users = client.read(response, TopicUsers.class);
-        if (!response.has("uses")) {
-            throw CommandException.failure("the proxy does not support this command: upgrade it");
-        }
-        String output = json ? AdminClient.text(response) : text(users);
         TopicUsers.Change change = users.change();
-        if (change == null) {
+        if (!response.has("uses") || (change != null && !isCurrent(response.path("change"), options))) {
+            throw CommandException.failure(
+                    "the proxy is too old to give a true answer to this question: upgrade it to this command's release");
+        }
+        String output = json ? AdminClient.text(response) : text(users, options);
+        if (change == null || change.result() == TopicUsers.Result.SAFE) {
             return output;
         }
-        return switch (change.result()) {
-            case SAFE -> output;
-            case BREAKS ->
-                throw CommandException.rejection(
-                        BREAKS,
-                        output,
-                        "the change " + (isMade(change) ? "has broken" : "would break") + " an application");
-            case UNKNOWN ->
-                throw CommandException.rejection(
+        boolean isMade = change.stage() == Stage.AFTER;
+        throw change.result() == TopicUsers.Result.BREAKS
+                ? CommandException.rejection(
+                        BREAKS, output, "the change " + (isMade ? "has broken" : "would break") + " an application")
+                : CommandException.rejection(
                         CommandException.FAILED,
                         output,
-                        "cannot tell whether the change is " + (isMade(change) ? "complete" : "safe"));
-        };
+                        "cannot tell whether the change is " + (isMade ? "complete" : "safe"));
+    }
+
+    /** Older proxies lack these fields, and call changes safe that lose records or state. */
+    private static boolean isCurrent(JsonNode change, CommandLine options) {
+        return change.has(options.hasOption(PARTITIONS) ? "stage" : "obstacles");
     }
 
     private static String query(CommandLine options) throws CommandException {
         String partitions = options.getOptionValue(PARTITIONS);
         if (partitions == null) {
-            if (options.hasOption(CONFIRM)) {
-                throw CommandException.usage("--confirm needs --partitions");
+            for (String option : List.of(CONFIRM, ALL_STEPS)) {
+                if (options.hasOption(option)) {
+                    throw CommandException.usage("--" + option + " needs --partitions");
+                }
             }
             return options.hasOption(DELETE) ? "?ifDeleted=true" : "";
         }
@@ -115,7 +119,20 @@ final class TopicCommand extends Command {
         return "?ifPartitions=" + partitions + (confirmed.isEmpty() ? "" : "&confirm=" + AdminClient.encode(confirmed));
     }
 
-    private static String text(TopicUsers users) {
+    private static String text(TopicUsers users, CommandLine options) {
+        TopicUsers.Change change = users.change();
+        if (change == null || !options.hasOption(PARTITIONS)) {
+            return usersText(users);
+        }
+        var question = new GrowthText.Question(
+                Integer.parseInt(options.getOptionValue(PARTITIONS)),
+                options.getOptionValue(CONFIRM, ""),
+                AdminClient.connectionArguments(options),
+                options.hasOption(ALL_STEPS));
+        return new GrowthText(users, change, question).toString();
+    }
+
+    private static String usersText(TopicUsers users) {
         PlainText text = new PlainText();
         Integer partitions = users.partitions();
         text.add("Topic " + LogText.escapeName(users.topic())
@@ -131,8 +148,7 @@ final class TopicCommand extends Command {
         }
         TopicUsers.Change change = users.change();
         if (change != null) {
-            add(change, text);
-            addPlan(change, text);
+            addDeletion(change, text);
         }
         text.add("");
         text.add("What may be missing");
@@ -140,69 +156,21 @@ final class TopicCommand extends Command {
         return text.toString();
     }
 
-    private static void add(TopicUsers.Change change, PlainText text) {
+    private static void addDeletion(TopicUsers.Change change, PlainText text) {
         text.add("");
         text.add(
                 switch (change.result()) {
-                    case SAFE ->
-                        isMade(change)
-                                ? "The change is complete for the applications that Topoxy can see"
-                                : "The change is safe for the applications that Topoxy can see";
-                    case BREAKS ->
-                        isMade(change) ? "The change has broken applications" : "The change would break applications";
-                    case UNKNOWN ->
-                        "Topoxy cannot tell whether the change is " + (isMade(change) ? "complete" : "safe");
+                    case SAFE -> "The change is safe for the applications that Topoxy can see";
+                    case BREAKS -> "The change would break applications";
+                    case UNKNOWN -> "Topoxy cannot tell whether the change is safe";
                 });
         for (TopicUsers.Impact impact : change.impacts()) {
             text.addWithoutPrompt(INDENT + LogText.escapeName(impact.application()) + ": " + words(impact.outcome()));
             text.paragraph(INDENT + INDENT, impact.reason());
-            for (TopicUsers.Condition each : impact.conditions()) {
-                text.paragraph(
-                        INDENT + INDENT,
-                        (each.confirmed() ? "Confirmed " : "Condition ") + each.name() + ": " + each.statement());
-            }
         }
     }
 
-    /** Returns whether the topic already has the partitions. */
-    private static boolean isMade(TopicUsers.Change change) {
-        return change.steps().stream()
-                .anyMatch(step -> step.kind() == Step.Kind.ADD_PARTITIONS && step.status() == Step.Status.DONE);
-    }
-
-    private static void addPlan(TopicUsers.Change change, PlainText text) {
-        if (!change.obstacles().isEmpty()) {
-            text.add("");
-            text.add("There is no safe way to add partitions to this topic");
-            change.obstacles().forEach(each -> text.paragraph(INDENT, each));
-            text.add(INDENT + "Create a new topic with enough partitions, and start new applications on it.");
-        } else if (!change.steps().isEmpty()) {
-            text.add("");
-            text.add(
-                    "Steps. Run this command again after each, and add --confirm APPLICATION:CONDITION for what holds.");
-            for (int i = 0; i < change.steps().size(); i++) {
-                add(i + 1, change.steps().get(i), text);
-            }
-        }
-    }
-
-    private static void add(int number, TopicUsers.Step step, PlainText text) {
-        String application = step.application();
-        String body = INDENT.repeat(3);
-        text.add("%4d. [%s]%s"
-                .formatted(
-                        number,
-                        words(step.status()),
-                        application == null ? "" : " " + LogText.escapeName(application)));
-        text.paragraph(body, step.text());
-        step.code().forEach(line -> text.addWithoutPrompt(body + INDENT + line));
-        String command = step.command();
-        if (command != null && !command.isEmpty()) {
-            text.add(body + INDENT + "$ " + command);
-        }
-    }
-
-    private static String words(Enum<?> value) {
+    static String words(Enum<?> value) {
         return JsonRecords.word(value).replace('_', ' ');
     }
 }

@@ -17,6 +17,8 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.apache.kafka.clients.admin.Config;
+import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.GroupType;
 import org.apache.kafka.common.TopicPartition;
@@ -101,6 +103,16 @@ public class StubbedTopics implements FakeQueries, TopicQueries {
                     all.containsKey("remote.storage.enable"),
                     Optional.of(Integer.valueOf(all.getOrDefault("max.message.bytes", "1048588"))));
         });
+    }
+
+    @Override
+    public Answers<String, Config> configs(Set<String> topics) {
+        return answer(
+                "settings",
+                topics,
+                topic -> new Config(configs.getOrDefault(topic, Map.of()).entrySet().stream()
+                        .map(setting -> new ConfigEntry(setting.getKey(), setting.getValue()))
+                        .toList()));
     }
 
     @Override

@@ -30,6 +30,8 @@ public record CommandTemplate(List<String> template) {
             matching("[\\w.-]{1,248}-"),
             "{operation}...",
             OPERATION,
+            "{setting}...",
+            matching("[a-z.]+=[\\w-]+"),
             "{number}",
             matching("\\d{1,19}"),
             "{principal}",
@@ -127,7 +129,7 @@ public record CommandTemplate(List<String> template) {
     }
 
     /** Quotes a value, if necessary, so that the shell reads it as one argument. */
-    static String quote(String value) {
+    public static String quote(String value) {
         return PLAIN.matcher(value).matches()
                 ? value
                 : "'" + INVISIBLE.matcher(value).replaceAll("?").replace("'", "'\\''") + "'";

@@ -60,8 +60,8 @@ public enum ShellCommand {
     public static final String PRINCIPAL = "\"$PRINCIPAL\"";
 
     // The address and the login are shell variables, because they depend on who runs the command, and where.
-    private static final String SERVERS = "\"$BOOTSTRAP_SERVERS\"";
-    private static final String CONFIG = "\"${COMMAND_CONFIG:-/dev/null}\"";
+    public static final String SERVERS = "\"$BOOTSTRAP_SERVERS\"";
+    public static final String CONFIG = "\"${COMMAND_CONFIG:-/dev/null}\"";
 
     private static final String SEPARATOR = ";";
 

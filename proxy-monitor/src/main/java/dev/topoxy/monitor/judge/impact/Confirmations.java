@@ -10,7 +10,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The conditions that a user has confirmed, by application. */
+/** The conditions that a user has confirmed, by the name of the application or topic. */
 public record Confirmations(Map<String, Set<Condition.Name>> byApplication) {
 
     public static final Confirmations NONE = new Confirmations(Map.of());
@@ -29,7 +29,8 @@ public record Confirmations(Map<String, Set<Condition.Name>> byApplication) {
         for (int start = 0; start < text.length(); start = end.end()) {
             if (!end.find(start + 1)) {
                 throw new IllegalArgumentException(
-                        "use APPLICATION:CONDITION, with commas between several. The conditions are " + words(", "));
+                        "use NAME:CONDITION, where NAME is an application or the topic, with commas between several. The conditions are "
+                                + words(", "));
             }
             confirmed
                     .computeIfAbsent(text.substring(start, end.start()), first -> EnumSet.noneOf(Condition.Name.class))

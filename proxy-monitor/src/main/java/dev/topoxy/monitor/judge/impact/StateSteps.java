@@ -1,223 +1,174 @@
 package dev.topoxy.monitor.judge.impact;
 
+import dev.topoxy.filters.deploy.TopologyChanges;
 import dev.topoxy.filters.support.HumanReadable;
 import dev.topoxy.filters.topology.InternalTopics;
-import dev.topoxy.filters.topology.TopicFlow.Subtopology;
 import dev.topoxy.monitor.judge.impact.Condition.Name;
-import dev.topoxy.monitor.judge.impact.Impact.Outcome;
-import dev.topoxy.monitor.judge.impact.Step.Kind;
-import dev.topoxy.monitor.judge.impact.Step.Status;
-import dev.topoxy.monitor.model.topic.ApplicationTopics.Role;
+import dev.topoxy.monitor.judge.impact.InputTasks.Hazard;
+import dev.topoxy.monitor.judge.impact.Requirement.Status;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
-import java.util.stream.Stream;
+import java.util.regex.Pattern;
 import org.apache.kafka.common.GroupType;
 
-/** Finds the steps that keep the tasks, the internal topics and the state of a described application intact. */
-final class StateSteps {
+/**
+ * Chooses how a described application keeps its tasks, internal topics and state while an input grows. It prefers a fixed
+ * size for an existing repartition topic, or growing merged inputs together, to a {@link ByteCopy}. If that does not suit the
+ * state either, there is no way in place.
+ */
+record StateSteps(TopicUser user, GrowingTopic topic, BrokerFacts facts, InputTasks input) {
 
-    private final TopicUser user;
-    private final InputGrowth growth;
-    private final GrowingTopic topic;
-    private final Set<Name> confirmed;
+    private static final Pattern GENERATED_NAME = Pattern.compile("[A-Z]-\\d{10}");
 
-    private final List<Step> steps = new ArrayList<>();
-    private Optional<String> obstacle = Optional.empty();
-    private List<String> storesBehindTopics = List.of();
-
-    StateSteps(TopicUser user, InputGrowth growth, GrowingTopic topic, Set<Name> confirmed) {
-        this.user = user;
-        this.growth = growth;
-        this.topic = topic;
-        this.confirmed = confirmed;
-        growth.reader()
-                .ifPresentOrElse(
-                        this::plan, () -> obstacle = Optional.of(growth.impact().reason()));
-    }
-
-    List<Step> steps() {
-        return steps;
-    }
-
-    /** Returns why there is no safe way. */
-    Optional<String> obstacle() {
-        return obstacle;
-    }
-
-    /** Returns the stores that get the input's records through another topic, once the steps are taken. */
-    List<String> storesBehindTopics() {
-        return storesBehindTopics;
-    }
-
-    private void plan(Subtopology reader) {
-        storesBehindTopics = growth.storesAfter(reader);
-        Impact impact = growth.impact();
-        boolean mayBeUnfixed = isOpen(impact, Name.FIXED_PARTITIONS);
-        boolean mayStall = isOpen(impact, Name.NO_IDLING);
-        List<String> merged = mayStall || topic.hasGrown() ? growth.inputsToGrowToo(reader) : List.of();
-        if (topic.hasGrown()) {
-            planAfterChange(impact, merged);
-        } else if (impact.outcome() != Outcome.FINE
-                || (mayStall && merged.isEmpty())
-                || (mayBeUnfixed && !canFixSizes(reader))) {
-            planDetour(reader, impact);
-        } else {
-            merged.forEach(this::growToo);
-            if (mayBeUnfixed) {
-                fixSizes(reader);
-            }
-            addKeptState(Status.provedBy(!mayBeUnfixed));
-            if (topic.partitions() == 1 && !storesBehindTopics.isEmpty()) {
-                confirmOrder();
-            }
+    /** Returns what must be true so that none of the hazards happens. */
+    List<Requirement> against(List<Hazard> hazards) {
+        Optional<InputTasks> behindCopy = hazards.isEmpty() ? behindCopy() : Optional.empty();
+        List<Requirement> all = new ArrayList<>();
+        if (behindCopy.isPresent()) {
+            InputTasks kept = behindCopy.get();
+            all.addAll(copy(kept, kept.sizeOfState().orElse(kept.size())).deployed());
+        } else if (!hazards.isEmpty()) {
+            all.addAll(avoid(hazards));
         }
-    }
-
-    private boolean isOpen(Impact impact, Name name) {
-        return !confirmed.contains(name)
-                && impact.conditions().stream().anyMatch(condition -> condition.name() == name);
-    }
-
-    private void planAfterChange(Impact impact, List<String> merged) {
-        if (!merged.isEmpty() && !confirmed.contains(Name.NO_IDLING)) {
-            merged.forEach(this::growToo);
-        } else if (impact.outcome().breaks()) {
-            steps.add(Step.of(
-                    Kind.DEPLOY,
-                    Status.NOT_YET,
-                    "The partitions came before it was ready. Send each key back to its task, and check its results:"
-                            + " docs/problems.md#an-input-has-grown."));
-        } else if (impact.outcome() == Outcome.FINE) {
-            addKeptState(Status.DONE);
+        List<String> mixed = behindCopy.orElse(input).state().storesBehindTopics();
+        if (!mixed.isEmpty()) {
+            all.add(Growth.acceptsLateRecords(user.name(), HumanReadable.names(mixed)));
         }
+        return all;
     }
 
-    private void addKeptState(Status status) {
-        if (!storesBehindTopics.isEmpty()) {
-            steps.add(Step.of(
-                    Kind.DEPLOY,
-                    status,
-                    "Let the records reach its state through a topic that keeps its size." + parallelism()));
+    /** Returns the tasks that read the copy, if one runs. In front of windows or joins, it counts as any other topic. */
+    private Optional<InputTasks> behindCopy() {
+        String copy = CopyTopic.nameFor(user.name(), topic.name());
+        return InputTasks.of(user, copy, facts)
+                .filter(kept ->
+                        input.reader().sinks().contains(copy) && !kept.state().hasWindowsOrJoins());
+    }
+
+    private ByteCopy copy(InputTasks kept, int size) {
+        return new ByteCopy(
+                user,
+                topic.name(),
+                new CopyTopic(user, topic, facts, size),
+                !kept.state().directStores().isEmpty());
+    }
+
+    private List<Requirement> avoid(List<Hazard> hazards) {
+        Impact impact = Impact.together(hazards.stream().map(Hazard::impact).toList());
+        if (input.hasHiddenTopics()) {
+            return List.of(Requirement.of(
+                            Step.FIND_USERS, user, Status.NOT_YET, "Allow Topoxy's user DESCRIBE on all its topics.")
+                    .otherwise(impact));
         }
+        List<List<Requirement>> remedies = hazards.stream().map(this::remedy).toList();
+        if (remedies.stream().noneMatch(List::isEmpty)) {
+            return remedies.stream().flatMap(List::stream).toList();
+        }
+        List<Condition> waivers = hazards.stream()
+                        .allMatch(each -> each.unless().isPresent())
+                ? hazards.stream().flatMap(each -> each.unless().stream()).toList()
+                : List.of();
+        return copyOrObstacle(impact).stream().map(each -> each.unless(waivers)).toList();
     }
 
-    private String parallelism() {
-        return " The state in " + HumanReadable.names(storesBehindTopics) + " gets no more tasks. If it needs more, run"
-                + " a copy under a new `application.id`: docs/partitions.md#give-the-state-more-tasks.";
+    /** Returns the steps that avoid a hazard without a copy, or none if there are no such steps. */
+    private List<Requirement> remedy(Hazard hazard) {
+        if (hazard.isAvoidedBy(Name.FIXED_PARTITIONS) && canFixSizes()) {
+            return fixSizes(hazard);
+        }
+        List<String> merged = hazard.isAvoidedBy(Name.NO_IDLING) ? input.inputsToGrowToo(topic.target()) : List.of();
+        return merged.isEmpty() ? List.of() : List.of(growToo(merged, hazard));
     }
 
-    private void growToo(String input) {
-        steps.add(Step.of(
-                        Kind.PREPARE_MERGED_INPUT,
-                        Status.NOT_VISIBLE,
-                        "It merges the topic with " + input + ", and stalls while their sizes differ. So " + input
-                                + " must grow too: take its steps up to the one that adds partitions.")
-                .withCommand(StepCommands.plan(input, topic.target())));
-        steps.add(Step.of(Kind.ADD_PARTITIONS, Status.NOT_YET, "Add the partitions to " + input + " too.")
-                .withCommand(StepCommands.addPartitions(input, topic.target())));
+    private Requirement growToo(List<String> merged, Hazard stall) {
+        boolean stallsNow = input.size() == topic.target();
+        String text =
+                "It merges the topic with " + HumanReadable.names(merged) + ", and stalls while their sizes differ. "
+                        + (stallsNow
+                                ? "Add partitions to each of them, by its own steps."
+                                : "So they grow together. Take the steps before this one for each of them.");
+        return Requirement.of(Step.PREPARE_MERGED_INPUT, user, stallsNow ? Status.NOT_YET : Status.NOT_VISIBLE, text)
+                .withCommand(StepCommands.plan(merged.get(0), topic.target()))
+                .orConfirmedAs(Name.PREPARE_MERGED_INPUT)
+                .unless(List.of(Condition.NO_IDLING))
+                .otherwise(stall.impact());
     }
 
-    /** A size on an existing {@code repartition()} shifts no name. A new {@code repartition()} shifts generated ones. */
-    private boolean canFixSizes(Subtopology reader) {
-        return !Detour.hasGeneratedNames(growth.topology())
-                || growth.fixableSinks(reader).stream().allMatch(StateSteps::isUnnamedRepartition);
+    /** A size on an existing {@code repartition()} shifts no name. Making a grouping's topic explicit shifts generated ones. */
+    private boolean canFixSizes() {
+        return input.topology().topics().stream().noneMatch(GENERATED_NAME.asPredicate())
+                || input.fixableSinks().stream().allMatch(StateSteps::isUnnamedRepartition);
     }
 
     private static boolean isUnnamedRepartition(String topic) {
         return topic.contains("KSTREAM-REPARTITION-");
     }
 
-    private void fixSizes(Subtopology reader) {
-        List<String> topics = growth.fixableSinks(reader);
-        String check = "Check that its code sets the size of " + HumanReadable.names(topics) + " as below. If not, add"
-                + " that after the last change of the key, with the same serdes." + howToDeploy()
-                + (user.protocols().contains(GroupType.STREAMS) ? " That needs `topology.changes: allow`." : "");
-        steps.add(Step.confirming(Name.FIXED_PARTITIONS, confirmed, check)
-                .withCode(topics.stream().map(this::fixedSize).toList()));
+    private List<Requirement> fixSizes(Hazard hazard) {
+        boolean needsAllow =
+                user.mayUse(GroupType.STREAMS) && !user.review().equals(Optional.of(TopologyChanges.ALLOW));
+        String otherwise =
+                "If not, set the size as below, where the records enter that topic now, and with the same serdes."
+                        + (user.mayUse(GroupType.CLASSIC)
+                                ? " Stop all instances, deploy, and publish the topology."
+                                : "")
+                        + (needsAllow ? " Give it `allow` in `topology.changes.groups` for that deployment." : "");
+        Requirement fix = Requirement.checking(
+                        Step.FIX_SIZES, user, hazard.unless().orElseThrow(), otherwise)
+                .withCode(input.fixableSinks().stream().map(this::fixedSize).toList())
+                .otherwise(hazard.impact());
+        return user.mayUse(GroupType.STREAMS)
+                ? List.of(fix, ReviewSteps.restore(user, ReviewSteps.isRestored(user)))
+                : List.of(fix);
     }
 
     private String fixedSize(String repartitionTopic) {
-        int size = growth.partitionsOf(repartitionTopic);
+        int size = input.sizeOf(repartitionTopic);
         String name = InternalTopics.repartitionName(user.name(), repartitionTopic);
         return isUnnamedRepartition(repartitionTopic)
                 ? ".repartition(Repartitioned.numberOfPartitions(" + size + "))"
                 : ".repartition(Repartitioned.<K, V>as(\"" + name + "\").withNumberOfPartitions(" + size + "))";
     }
 
-    private void planDetour(Subtopology reader, Impact impact) {
-        obstacle = whyNoDetour(reader).map(why -> impact.given(confirmed).reason() + " " + why);
+    private List<Requirement> copyOrObstacle(Impact impact) {
+        Optional<String> obstacle = whyNoCopy();
         if (obstacle.isPresent()) {
-            return;
+            String guide = input.size() == topic.target() ? " See " + Growth.GROWN_INPUT_GUIDE + "." : "";
+            return List.of(Requirement.obstacle(user, impact, obstacle.get() + guide));
         }
-        if (reader.statefulSources().contains(topic.name())) {
-            storesBehindTopics = Stream.concat(reader.stores().stream(), storesBehindTopics.stream())
-                    .distinct()
-                    .toList();
-            steps.add(Step.confirming(
-                    Name.JAVA_PARTITIONER,
-                    confirmed,
-                    "Check that each record of the topic has a key, and that all producers choose its partition as"
-                            + " Java's default partitioner does. librdkafka's default does not. If they do not, give"
-                            + " the new topic below a `StreamPartitioner` with their rule."));
-        }
-        if (!storesBehindTopics.isEmpty()) {
-            confirmOrder();
-        }
-        Detour detour = Detour.of(growth, reader, topic);
-        detour.preparation().ifPresent(steps::add);
-        deploy(
-                isOpen(impact, Name.FIXED_PARTITIONS)
-                        ? detour.deployment().and(" None of this is needed if you can confirm `fixed_partitions`.")
-                        : detour.deployment(),
-                detour.review());
+        int size = input.sizeOfState().orElseThrow();
+        String warning = size == input.size()
+                ? ""
+                : "Its state has " + HumanReadable.plural(size, "partition") + ", and the input " + input.size()
+                        + ", so some results may be wrong already: see " + Growth.GROWN_INPUT_GUIDE + ". ";
+        return copy(input, size).toDeploy(impact, warning);
     }
 
-    private Optional<String> whyNoDetour(Subtopology reader) {
-        if (!reader.sources().contains(topic.name())) {
+    private Optional<String> whyNoCopy() {
+        List<String> stores = input.state().directStores();
+        if (input.isPattern()) {
             return Optional.of("It reads the topic through a pattern, so its records cannot take another way.");
         }
-        if (growth.hasHiddenTopics()) {
-            return Optional.of("Allow Topoxy's user DESCRIBE on all its topics.");
+        if (input.state().hasWindowsOrJoins()) {
+            return Optional.of("It has windows or joins, whose results would change if its records took another way.");
         }
-        long withoutChangelog = reader.stores().stream()
-                .filter(store -> growth.partitionsOf(InternalTopics.changelog(user.name(), store)) == 0)
-                .count();
-        long restoredFromOthers = user.topics().topics(Role.TABLE_INPUT::equals).stream()
-                .filter(input -> !input.equals(topic.name()) && reader.sources().contains(input))
-                .count();
-        return withoutChangelog > restoredFromOthers && reader.statefulSources().contains(topic.name())
-                ? Optional.of("One of these stores has no changelog topic, so a deployment that sends the keys back"
-                        + " to their tasks could lose it.")
-                : Optional.empty();
-    }
-
-    private void confirmOrder() {
-        steps.add(Step.confirming(
-                Name.OUT_OF_ORDER,
-                confirmed,
-                "Check that no result in " + HumanReadable.names(storesBehindTopics)
-                        + " depends on the order of records"
-                        + " with different keys. They will come from several tasks, and one can be ahead by as long as"
-                        + " the application is down or behind. Windows and joins need that much grace period, or there"
-                        + " is no safe way."));
-    }
-
-    private void deploy(Step change, String review) {
-        if (user.protocols().contains(GroupType.STREAMS)) {
-            steps.add(Step.of(
-                            Kind.ALLOW_DEPLOYMENT,
-                            Status.NOT_VISIBLE,
-                            "Allow the next deployment, in the cluster's settings of each proxy. " + review)
-                    .withCode(StepCommands.allowDeployments(user.name())));
+        if (!stores.isEmpty() && input.changelogSizes().anyMatch(size -> size == 0)) {
+            return Optional.of("One of these stores has no changelog topic, so a deployment could lose it.");
         }
-        steps.add(change.and(howToDeploy() + (storesBehindTopics.isEmpty() ? "" : parallelism())));
-    }
-
-    private String howToDeploy() {
-        return user.protocols().contains(GroupType.CLASSIC)
-                ? " Stop all instances, deploy, and publish the new topology."
-                : " Deploy as usual.";
+        if (stores.stream().anyMatch(store -> store.startsWith(topic.name() + "-STATE-STORE-"))) {
+            return Optional.of(
+                    "The store of its table is named after the topic, and would start empty with another one.");
+        }
+        if (topic.hasCompactedRecords()) {
+            return Optional.of("A key's rows would lie in two partitions of the compacted topic, in no known order.");
+        }
+        if (input.sizeOfState().isEmpty()) {
+            return Optional.of("Topoxy cannot tell how many partitions the topic had when its state was built.");
+        }
+        if (input.size() == topic.target() && input.sizeOfState().getAsInt() == topic.target()) {
+            return Optional.of("Its tasks have the new size already, so a copy would change nothing.");
+        }
+        return Optional.empty();
     }
 }

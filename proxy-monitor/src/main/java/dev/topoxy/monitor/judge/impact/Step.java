@@ -1,28 +1,33 @@
 package dev.topoxy.monitor.judge.impact;
 
-import java.util.List;
-import java.util.Optional;
-import java.util.Set;
-
 /**
- * One step on the way to more partitions.
- *
- * @param application empty if the step concerns the topic or its producers
- * @param text sentences for the user, which may contain names from clients
- * @param condition what the user confirms to complete the step
- * @param code lines for the application's code or settings
- * @param command a line for a POSIX shell
+ * The steps on the way to more partitions, in the order in which they must be taken. A step has the same number in every
+ * answer and in docs/partitions.md, so an answer that leaves steps out has gaps in its numbers.
  */
-public record Step(
-        Kind kind,
-        Optional<String> application,
-        Status status,
-        String text,
-        Optional<Condition.Name> condition,
-        List<String> code,
-        Optional<String> command) {
+public enum Step {
+    FIND_USERS(Kind.FIND_USERS, "Find all users"),
+    DESCRIBE(Kind.DESCRIBE, "Show Topoxy the topology"),
+    CHECK_STATE(Kind.CONFIRM, "Check its state"),
+    CHECK_ORDER(Kind.CONFIRM, "Check that it accepts late records"),
+    RESET_POLICY(Kind.CONFIRM, "Check its reset policy"),
+    FIX_SIZES(Kind.CONFIRM, "Fix the size of its repartition topics"),
+    CHECK_RECORDS(Kind.CONFIRM, "Check the topic's records"),
+    CREATE_TOPIC(Kind.CREATE_TOPIC, "Create the topic of the copy"),
+    ALLOW_DEPLOYMENT(Kind.ALLOW_DEPLOYMENT, "Allow the deployment"),
+    DEPLOY(Kind.DEPLOY, "Keep each key in its task"),
+    RESTORE_REVIEW(Kind.CONFIRM, "Set the review back"),
+    STOP_PRODUCERS(Kind.STOP_PRODUCERS, "Stop the producers"),
+    CATCH_UP(Kind.CATCH_UP, "Let it catch up"),
+    PREPARE_MERGED_INPUT(Kind.PREPARE_MERGED_INPUT, "Prepare the merged inputs"),
+    ADD_PARTITIONS(Kind.ADD_PARTITIONS, "Add the partitions"),
+    FIND_PARTITIONS(Kind.FIND_PARTITIONS, "Let it find the partitions"),
+    RESTART(Kind.CONFIRM, "Restart it"),
+    START_PRODUCERS(Kind.START_PRODUCERS, "Start the producers"),
+    CHECK_SKIPPED(Kind.CHECK_SKIPPED, "Check that it has skipped nothing"),
+    RESTORE_RESET_POLICY(Kind.CONFIRM, "Set its reset policy back"),
+    CHECK_PREPARATION(Kind.CONFIRM, "Check how the topic has grown");
 
-    /** The kinds of steps, in the order in which they must be taken. */
+    /** What a step asks of the user. Steps of the kind {@code CONFIRM} always end with a confirmation. */
     public enum Kind {
         FIND_USERS,
         DESCRIBE,
@@ -39,58 +44,33 @@ public record Step(
         CHECK_SKIPPED
     }
 
-    /** What the live facts say about a step. */
-    public enum Status {
-        DONE,
-        NOT_YET,
-        NOT_VISIBLE,
-        FAILED;
+    private final Kind kind;
+    private final String title;
 
-        static Status doneIf(boolean isDone) {
-            return isDone ? DONE : NOT_YET;
-        }
-
-        /** Returns the status of a step that Topoxy can only prove to be done. */
-        static Status provedBy(boolean isProved) {
-            return isProved ? DONE : NOT_VISIBLE;
-        }
+    Step(Kind kind, String title) {
+        this.kind = kind;
+        this.title = title;
     }
 
-    static Step of(Kind kind, Status status, String text) {
-        return new Step(kind, Optional.empty(), status, text, Optional.empty(), List.of(), Optional.empty());
+    @SuppressWarnings("EnumOrdinal") // A test compares the numbers with those in the manual.
+    public int number() {
+        return ordinal() + 1;
     }
 
-    /** Returns the step that asks the user to check a condition. */
-    static Step confirming(Condition.Name name, Set<Condition.Name> confirmed, String check) {
-        boolean isDone = confirmed.contains(name);
-        String text =
-                isDone ? "You have confirmed `" + name.word() + "`." : check + " Confirm it as `" + name.word() + "`.";
-        return new Step(
-                Kind.CONFIRM,
-                Optional.empty(),
-                Status.provedBy(isDone),
-                text,
-                Optional.of(name),
-                List.of(),
-                Optional.empty());
+    public Kind kind() {
+        return kind;
     }
 
-    Step forApplication(String name) {
-        return new Step(kind, Optional.of(name), status, text, condition, code, command);
+    public String title() {
+        return title;
     }
 
-    /** Appends sentences to the text. */
-    Step and(String more) {
-        return new Step(kind, application, status, text + more, condition, code, command);
+    boolean isBefore(Step other) {
+        return compareTo(other) < 0;
     }
 
-    /** Adds lines of code, unless the step is done. */
-    Step withCode(List<String> lines) {
-        return status == Status.DONE ? this : new Step(kind, application, status, text, condition, lines, command);
-    }
-
-    /** Adds a command, unless the step is done. */
-    Step withCommand(Optional<String> line) {
-        return status == Status.DONE ? this : new Step(kind, application, status, text, condition, code, line);
+    /** Returns whether a team can take the step without waiting for the earlier steps of other teams. */
+    boolean isPreparation() {
+        return isBefore(STOP_PRODUCERS);
     }
 }

@@ -1,5 +1,6 @@
 package dev.topoxy.monitor.judge.impact;
 
+import dev.topoxy.filters.deploy.TopologyChanges;
 import dev.topoxy.filters.topology.layout.DescribedTopology;
 import dev.topoxy.monitor.model.topic.ApplicationTopics;
 import java.util.List;
@@ -12,9 +13,10 @@ import org.apache.kafka.common.GroupType;
  *
  * @param topology empty if it is unknown, as for plain consumers
  * @param runningTasks the number of tasks that run, by the id of their subtopology
- * @param protocols the group protocols that a Streams application may have: one, unless it is unknown
- * @param downstream the other applications with state that get its output, directly or through others
+ * @param protocols the group protocols that it may have: one, unless it is unknown
+ * @param feedsState whether its output reaches another application that may keep state
  * @param isChanging whether another version than that of {@code topology} may run, or waits to run
+ * @param review its setting {@code topology.changes}, if that is known
  */
 public record TopicUser(
         ApplicationTopics topics,
@@ -22,10 +24,31 @@ public record TopicUser(
         Map<String, Integer> runningTasks,
         List<GroupType> protocols,
         Reading reading,
-        List<String> downstream,
-        boolean isChanging) {
+        boolean feedsState,
+        boolean isChanging,
+        Optional<TopologyChanges> review) {
 
     public String name() {
         return topics.application();
+    }
+
+    boolean mayUse(GroupType protocol) {
+        return protocols.contains(protocol);
+    }
+
+    boolean isShareGroup() {
+        return mayUse(GroupType.SHARE);
+    }
+
+    /** Returns whether a running topology names all topics that the application reads. */
+    boolean showsAllInputs() {
+        return topology.filter(known -> !known.flow().hasPattern()).isPresent() && !runningTasks.isEmpty();
+    }
+
+    /** Returns how long it may take to find new partitions, as part of a sentence. */
+    String timeToFindPartitions() {
+        return protocols.equals(List.of(GroupType.STREAMS))
+                ? "`streams.heartbeat.interval.ms` (5 seconds by default) and a rebalance"
+                : "`metadata.max.age.ms` (5 minutes by default) and a rebalance";
     }
 }

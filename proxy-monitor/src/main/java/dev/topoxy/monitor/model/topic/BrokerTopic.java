@@ -24,14 +24,14 @@ import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
  *
  * @param partitions empty if the topic does not exist, or the brokers have not said
  * @param ends the end offset of each partition, or 0 where the brokers have not said
- * @param groups the ids of all groups of the cluster
+ * @param groups the types of all groups of the cluster, by id
  * @param withOffsets the groups that have committed offsets in the topic
  * @param gaps what the brokers have not said, as sentences for the user. They name no group.
  */
 public record BrokerTopic(
         OptionalInt partitions,
         List<Long> ends,
-        Set<String> groups,
+        Map<String, GroupType> groups,
         Map<String, Commits> withOffsets,
         List<String> gaps) {
 
@@ -44,7 +44,7 @@ public record BrokerTopic(
 
     /** Returns the result if the brokers are not asked, or do not show the topic. */
     public static BrokerTopic unknown(String reason) {
-        return new BrokerTopic(OptionalInt.empty(), List.of(), Set.of(), Map.of(), List.of(reason));
+        return new BrokerTopic(OptionalInt.empty(), List.of(), Map.of(), Map.of(), List.of(reason));
     }
 
     /** Returns whether the topic has ever had a record. */
@@ -90,7 +90,7 @@ public record BrokerTopic(
                 .or(() ->
                         search.ask(byIsShare.getOrDefault(true, List.of()), brokers::shareOffsets, ShareOffset::start))
                 .ifPresent(gaps::add);
-        return new BrokerTopic(OptionalInt.of(count), endOffsets, groups.keySet(), search.found(), gaps);
+        return new BrokerTopic(OptionalInt.of(count), endOffsets, groups, search.found(), gaps);
     }
 
     static String failure(Answers<?, ?> answers, String subject, String resource) {

@@ -2,66 +2,85 @@ package dev.topoxy.monitor.model.topic;
 
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Deque;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.SortedSet;
-import java.util.TreeSet;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Function;
 
-/** Follows some topics through stateless applications, to the first applications that may keep state. */
+/** Follows the outputs of some applications through all others, to those that may keep state. */
 public final class Downstream {
 
-    private record Reader(String application, boolean mayHaveState, List<String> writes) {}
+    private record Node(String name, boolean mayHaveState, List<String> reads, List<String> writes) {}
 
-    private final Map<String, List<Reader>> readers = new HashMap<>();
+    private final SortedMap<String, String> withState = new TreeMap<>();
+    private final Set<String> feedingState;
 
-    /** Finds the readers of the topics, and those of their outputs. Searches the directory once for each hop. */
-    public Downstream(TopicDirectory directory, Set<String> topics) {
-        for (Set<String> hop = topics; !hop.isEmpty(); ) {
-            hop = addReaders(directory, hop);
-        }
+    /** Reads the directory once, unless there are no applications to follow. */
+    public Downstream(TopicDirectory directory, Set<String> writers) {
+        List<Node> all = writers.isEmpty()
+                ? List.of()
+                : directory
+                        .all()
+                        .map(each -> new Node(
+                                each.application(),
+                                !each.isDescribed() || !each.stores().isEmpty(),
+                                each.reads(),
+                                each.writes()))
+                        .toList();
+        List<Node> first =
+                all.stream().filter(each -> writers.contains(each.name)).toList();
+        Map<String, String> reached = reach(first, Node::writes, byTopic(all, Node::reads));
+        List<Node> stateful = all.stream()
+                .filter(each -> each.mayHaveState && reached.containsKey(each.name))
+                .toList();
+        stateful.forEach(each -> withState.put(each.name, reached.get(each.name)));
+        feedingState = reach(stateful, Node::reads, byTopic(all, Node::writes)).keySet();
     }
 
-    /** Returns the topics of the next hop. */
-    private Set<String> addReaders(TopicDirectory directory, Set<String> topics) {
-        Set<String> next = new HashSet<>();
-        topics.forEach(topic -> readers.put(topic, new ArrayList<>()));
-        directory.usersOf(topics).forEach(user -> {
-            var reader = new Reader(
-                    user.application(), !user.isDescribed() || !user.stores().isEmpty(), user.writes());
-            user.reads().stream().filter(topics::contains).forEach(topic -> {
-                readersOf(topic).add(reader);
-                next.addAll(reader.mayHaveState ? List.of() : reader.writes);
-            });
-        });
-        next.removeAll(readers.keySet());
-        return next;
+    /** Returns the applications that may keep state and get these outputs, each with one input through which it does. */
+    public SortedMap<String, String> withState() {
+        return withState;
     }
 
-    private List<Reader> readersOf(String topic) {
-        return readers.getOrDefault(topic, List.of());
+    /** Returns whether the output of one of the followed applications reaches another that may keep state. */
+    public boolean feedsState(String application) {
+        return feedingState.contains(application);
     }
 
-    /** Returns the other applications that may keep state, and that an application's output reaches. Sorted. */
-    public List<String> withState(ApplicationTopics first) {
-        SortedSet<String> found = new TreeSet<>();
-        Set<String> visited = new HashSet<>(Set.of(first.application()));
-        Deque<String> written = new ArrayDeque<>(first.writes());
-        while (!written.isEmpty()) {
-            for (Reader reader : readersOf(written.remove())) {
-                if (!visited.add(reader.application)) {
-                    continue;
-                }
-                if (reader.mayHaveState) {
-                    found.add(reader.application);
-                } else {
-                    written.addAll(reader.writes);
-                }
+    private static Map<String, List<Node>> byTopic(List<Node> nodes, Function<Node, List<String>> topics) {
+        Map<String, List<Node>> byTopic = new HashMap<>();
+        nodes.forEach(node -> topics.apply(node)
+                .forEach(topic -> byTopic.computeIfAbsent(topic, first -> new ArrayList<>())
+                        .add(node)));
+        return byTopic;
+    }
+
+    /**
+     * Returns the applications that can be reached from the starts, each with the last topic on the way. A topic that an
+     * application both writes and reads does not lead from it to itself.
+     *
+     * @param unreached the applications at the other end of each topic. They are removed as they are reached, so that each is
+     *     only looked at once.
+     */
+    private static Map<String, String> reach(
+            Collection<Node> starts, Function<Node, List<String>> topics, Map<String, List<Node>> unreached) {
+        Map<String, String> reached = new HashMap<>();
+        Deque<Node> queue = new ArrayDeque<>(starts);
+        while (!queue.isEmpty()) {
+            Node from = queue.remove();
+            for (String topic : topics.apply(from)) {
+                List<Node> others = unreached.getOrDefault(topic, List.of());
+                unreached.put(topic, others.stream().filter(from::equals).toList());
+                others.stream()
+                        .filter(next -> !next.equals(from) && reached.putIfAbsent(next.name, topic) == null)
+                        .forEach(queue::add);
             }
         }
-        return List.copyOf(found);
+        return reached;
     }
 }

@@ -16,6 +16,7 @@ import org.apache.kafka.clients.admin.GroupListing;
 import org.apache.kafka.clients.admin.LogDirDescription;
 import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.GroupType;
+import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.acl.AclOperation;
@@ -36,11 +37,20 @@ record AdminTopicQueries(AdminQueries queries) implements TopicQueries {
 
     @Override
     public Answers<String, LogSettings> settings(Set<String> topics) {
+        return describeConfigs(topics, AdminTopicQueries::settingsOf);
+    }
+
+    @Override
+    public Answers<String, Config> configs(Set<String> topics) {
+        return describeConfigs(topics, config -> config);
+    }
+
+    private <V> Answers<String, V> describeConfigs(Set<String> topics, KafkaFuture.BaseFunction<Config, V> result) {
         return queries.inBatches(topics, NAMES_PER_REQUEST, (admin, batch) -> {
-            var result = admin.describeConfigs(
+            var configs = admin.describeConfigs(
                             batch.stream().map(AdminTopicQueries::topic).toList())
                     .values();
-            return name -> AdminQueries.future(result, topic(name)).thenApply(AdminTopicQueries::settingsOf);
+            return name -> AdminQueries.future(configs, topic(name)).thenApply(result);
         });
     }
 

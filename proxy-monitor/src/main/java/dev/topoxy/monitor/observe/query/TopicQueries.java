@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
+import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.common.GroupType;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
@@ -20,6 +21,9 @@ public interface TopicQueries {
 
     /** Returns the configuration of each topic. Needs DESCRIBE_CONFIGS on the topics. */
     Answers<String, LogSettings> settings(Set<String> topics);
+
+    /** Like {@link #settings}, with all entries as the brokers return them. */
+    Answers<String, Config> configs(Set<String> topics);
 
     /** Returns the lowest number of replicas that a partition of each topic has. Needs DESCRIBE on the topics. */
     Answers<String, Integer> replicas(Set<String> topics);

@@ -6,14 +6,10 @@ import dev.topoxy.filters.group.Protocol;
 import dev.topoxy.filters.support.HumanReadable;
 import dev.topoxy.filters.support.LegalTopicNames;
 import dev.topoxy.filters.topology.InternalTopics;
-import dev.topoxy.monitor.judge.impact.Confirmations;
 import dev.topoxy.monitor.judge.impact.GrowingTopic;
-import dev.topoxy.monitor.judge.impact.GrowthPlan;
-import dev.topoxy.monitor.judge.impact.Impact;
 import dev.topoxy.monitor.judge.impact.Reading;
 import dev.topoxy.monitor.judge.impact.TopicChange;
 import dev.topoxy.monitor.judge.impact.TopicUser;
-import dev.topoxy.monitor.judge.impact.UserSteps;
 import dev.topoxy.monitor.model.application.Application;
 import dev.topoxy.monitor.model.discovery.InternalTopicOwners;
 import dev.topoxy.monitor.model.offset.PartitionOffsets;
@@ -22,9 +18,9 @@ import dev.topoxy.monitor.model.topic.ApplicationTopics.Role;
 import dev.topoxy.monitor.model.topic.ApplicationTopics.Source;
 import dev.topoxy.monitor.model.topic.ApplicationTopics.Use;
 import dev.topoxy.monitor.model.topic.BrokerTopic;
-import dev.topoxy.monitor.model.topic.Downstream;
 import dev.topoxy.monitor.model.topic.TopicDirectory;
 import dev.topoxy.monitor.observe.group.Membership;
+import dev.topoxy.monitor.observe.query.BrokerQueries;
 import dev.topoxy.monitor.observe.query.BrokerQueries.Answers;
 import dev.topoxy.monitor.observe.query.LogSettings;
 import dev.topoxy.monitor.round.Verdict;
@@ -40,22 +36,17 @@ import java.util.OptionalInt;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.function.BiConsumer;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.common.GroupType;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who uses one topic, what Topoxy cannot see of that, and what a change of the topic would do. The report adds what the
- * brokers say to the {@link TopicDirectory}. It names no application that its view hides. Not thread-safe.
+ * Who uses one topic, and what Topoxy cannot see of that. The report adds what the brokers say to the
+ * {@link TopicDirectory}. It names no application that its view hides. Not thread-safe.
  */
 public final class TopicReport {
 
     private static final String RESTRICTED = Coverage.RESTRICTED + " Others may use the topic too.";
-
-    /** The topics of applications are read and queried in batches of about this size, which bounds the memory. */
-    private static final int TOPICS_PER_BATCH = 1_000;
 
     private final Applications applications;
     private final GroupCatalog groups;
@@ -63,7 +54,7 @@ public final class TopicReport {
     private final String topic;
     private final BrokerTopic atBrokers;
     private final SortedMap<String, List<Use>> users = new TreeMap<>();
-    private final Set<String> outputsOfReaders = new HashSet<>();
+    private final Set<String> forwarders = new HashSet<>();
     private @Nullable Answers<String, LogSettings> settings;
 
     /** Looks a topic up. Blocks while descriptions are read, and while the brokers respond. */
@@ -75,11 +66,13 @@ public final class TopicReport {
         applications.demandAll();
         directory.usersOf(Set.of(topic)).forEach(user -> {
             users.put(user.application(), user.usesOf(topic));
-            outputsOfReaders.addAll(user.reads().contains(topic) ? user.writes() : List.of());
+            if (user.reads().contains(topic) && !user.writes().isEmpty()) {
+                forwarders.add(user.application());
+            }
         });
         atBrokers = askBrokers();
         atBrokers.withOffsets().keySet().forEach(group -> addUser(group, Role.OFFSETS, Source.OBSERVED));
-        InternalTopicOwners.owner(topic, atBrokers.groups()).ifPresent(this::addOwnerByName);
+        InternalTopicOwners.owner(topic, atBrokers.groups().keySet()).ifPresent(this::addOwnerByName);
     }
 
     private void addOwnerByName(String group) {
@@ -161,7 +154,7 @@ public final class TopicReport {
         }
         if (!groups.isRestricted()
                 && !atBrokers.isWritten()
-                && atBrokers.groups().stream().anyMatch(this::isUnknown)) {
+                && atBrokers.groups().keySet().stream().anyMatch(this::isUnknown)) {
             gaps.add("The topic has had no records, so no offsets show whether it has readers that bypass Topoxy, or"
                     + " stopped ones with a pattern.");
         }
@@ -188,24 +181,18 @@ public final class TopicReport {
             }
         } else if (hasCompactedRecords().isEmpty()) {
             gaps.add("Topoxy cannot see whether the topic is compacted. Allow its user DESCRIBE_CONFIGS on the topic.");
-        } else if (hasCompactedRecords().get() && (hasUnknownWriter() || hasGrown(change))) {
-            gaps.add(TopicChange.AddPartitions.COMPACTED);
+        } else if (hasCompactedRecords().get() && (hasUnknownWriter() || isMade(change))) {
+            gaps.add(GrowingTopic.COMPACTED);
         }
         return gaps;
     }
 
-    private boolean hasGrown(TopicChange change) {
-        return growing(change).filter(GrowingTopic::hasGrown).isPresent();
-    }
-
-    private Optional<GrowingTopic> growing(TopicChange change) {
-        return change instanceof TopicChange.AddPartitions add && partitions().isPresent()
-                ? Optional.of(new GrowingTopic(topic, add.count(), atBrokers.ends()))
-                : Optional.empty();
+    private boolean isMade(TopicChange change) {
+        return change.equals(new TopicChange.AddPartitions(partitions().orElse(0)));
     }
 
     /** Returns empty if the brokers do not say. Blocks when it is first called. */
-    private Optional<Boolean> hasCompactedRecords() {
+    Optional<Boolean> hasCompactedRecords() {
         if (!atBrokers.isWritten()) {
             return Optional.of(false);
         }
@@ -219,90 +206,30 @@ public final class TopicReport {
                 .map(known -> known.cleanup().compacts());
     }
 
-    /**
-     * What a change would do.
-     *
-     * @param impacts by the name of the user
-     * @param plan present for more partitions of a topic that the brokers show
-     */
-    public record Prediction(SortedMap<String, Impact> impacts, Optional<GrowthPlan> plan) {}
-
-    /** Predicts a change. Blocks while the brokers respond. */
-    public Prediction predict(TopicChange change, Confirmations confirmed) {
-        SortedMap<String, Impact> impacts = new TreeMap<>();
-        Optional<GrowingTopic> growing = growing(change);
-        List<UserSteps.Needs> needs = new ArrayList<>();
-        forEachUser(change, (user, facts) -> {
-            Impact impact = change.impactOn(user, facts, confirmed.of(user.name()));
-            impacts.put(
-                    user.name(),
-                    change instanceof TopicChange.Delete && isGone(user) ? impact.ifItStartsAgain() : impact);
-            growing.ifPresent(known -> needs.add(UserSteps.of(user, known, facts, confirmed.of(user.name()))));
-        });
-        return new Prediction(
-                impacts,
-                growing.map(known ->
-                        GrowthPlan.of(known, needs, hasCompactedRecords().orElse(false), gaps(change))));
+    String topic() {
+        return topic;
     }
 
-    /** Returns whether an application has stopped, and the brokers have deleted its group. Only its topology is left. */
-    private boolean isGone(TopicUser user) {
-        return atBrokers.gaps().isEmpty()
-                && !atBrokers.groups().contains(user.name())
-                && user.runningTasks().isEmpty()
-                && !user.isChanging();
+    BrokerTopic atBrokers() {
+        return atBrokers;
     }
 
-    private void forEachUser(TopicChange change, BiConsumer<TopicUser, TopicChange.BrokerFacts> action) {
-        List<TopicUser> batch = new ArrayList<>();
-        Downstream downstream =
-                new Downstream(directory, change instanceof TopicChange.AddPartitions ? outputsOfReaders : Set.of());
-        int topics = 0;
-        for (String name : users.keySet()) {
-            TopicUser user = user(name, downstream);
-            batch.add(user);
-            topics += user.topics().uses().size();
-            if (topics >= TOPICS_PER_BATCH || name.equals(users.lastKey())) {
-                TopicChange.BrokerFacts facts = factsFor(change, batch);
-                batch.forEach(each -> action.accept(each, facts));
-                batch.clear();
-                topics = 0;
-            }
-        }
+    TopicDirectory directory() {
+        return directory;
     }
 
-    private TopicChange.BrokerFacts factsFor(TopicChange change, List<TopicUser> batch) {
-        Set<String> related = batch.stream()
-                .flatMap(change::needsPartitionsOf)
-                .filter(LegalTopicNames::isLegal)
-                .collect(Collectors.toSet());
-        Map<String, Integer> counts = applications
-                .brokers()
-                .filter(any -> partitions().isPresent() && !related.isEmpty())
-                .map(brokers -> brokers.topics().knownPartitionCounts(related))
-                .orElse(Map.of());
-        return new TopicChange.BrokerFacts(
-                counts,
-                change instanceof TopicChange.AddPartitions
-                        && hasCompactedRecords().orElse(false),
-                change instanceof TopicChange.Delete && batch.stream().anyMatch(this::writesTopic)
-                        ? createsTopics()
-                        : Optional.empty());
+    /** Returns the queries to the brokers, if these show the topic. */
+    Optional<BrokerQueries> brokers() {
+        return applications.brokers().filter(any -> partitions().isPresent());
     }
 
-    private boolean writesTopic(TopicUser user) {
-        return user.topics().writes().contains(topic);
+    /** Returns the applications that read the topic, and write others. */
+    Set<String> forwarders() {
+        return forwarders;
     }
 
-    /** Returns whether the brokers create a missing topic when a client writes it, if they say. Blocks. */
-    private Optional<Boolean> createsTopics() {
-        return applications
-                .brokers()
-                .filter(any -> partitions().isPresent())
-                .flatMap(brokers -> brokers.topics().createsTopics().ofCluster());
-    }
-
-    private TopicUser user(String name, Downstream downstream) {
+    /** Returns the facts about one of the {@link #uses users}. */
+    TopicUser user(String name, boolean feedsState) {
         ApplicationTopics known = directory.of(name);
         ApplicationTopics topics = known.usesOf(topic).isEmpty()
                 ? new ApplicationTopics(
@@ -323,10 +250,11 @@ public final class TopicReport {
                 topics,
                 directory.describedTopologyOf(name),
                 current.map(Application::runningTasks).orElse(Map.of()),
-                protocols(current.map(Application::membership).orElse(Membership.NONE)),
+                protocols(name, current.map(Application::membership).orElse(Membership.NONE)),
                 reading(name, current),
-                downstream.withState(topics),
-                isChanging);
+                feedsState,
+                isChanging,
+                groups.allowedChanges(name));
     }
 
     private Reading reading(String name, Optional<Application> current) {
@@ -336,7 +264,10 @@ public final class TopicReport {
                 .orElse(Reading.UNKNOWN);
     }
 
-    private static List<GroupType> protocols(Membership membership) {
+    private List<GroupType> protocols(String name, Membership membership) {
+        if (atBrokers.groups().get(name) == GroupType.SHARE) {
+            return List.of(GroupType.SHARE);
+        }
         if (membership.uses(Protocol.CLASSIC)) {
             return List.of(GroupType.CLASSIC);
         }

@@ -1,6 +1,7 @@
 package dev.topoxy.monitor.judge.impact;
 
 import dev.topoxy.filters.coordinator.version.TopologySummary;
+import dev.topoxy.filters.deploy.TopologyChanges;
 import dev.topoxy.filters.testkit.ClientTopology;
 import dev.topoxy.filters.topology.InternalTopics;
 import dev.topoxy.filters.topology.PartialTopology;
@@ -9,11 +10,16 @@ import dev.topoxy.filters.topology.TopologyNames;
 import dev.topoxy.filters.topology.layout.DescribedTopology;
 import dev.topoxy.monitor.judge.impact.Condition.Name;
 import dev.topoxy.monitor.model.application.Application;
+import dev.topoxy.monitor.model.topic.ApplicationTopics;
+import dev.topoxy.monitor.model.topic.ApplicationTopics.Role;
+import dev.topoxy.monitor.model.topic.ApplicationTopics.Source;
 import dev.topoxy.monitor.model.topic.TopicCollector;
+import dev.topoxy.monitor.observe.query.CleanupPolicy;
 import dev.topoxy.monitor.observe.traffic.TopicUse;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
@@ -23,9 +29,12 @@ import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Properties;
 import java.util.Set;
-import java.util.function.BiFunction;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.stream.Collectors;
+import org.apache.kafka.clients.admin.Config;
+import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.clients.admin.ConfigEntry.ConfigSource;
 import org.apache.kafka.common.GroupType;
 import org.apache.kafka.streams.StreamsBuilder;
 import org.apache.kafka.streams.StreamsConfig;
@@ -34,7 +43,7 @@ import org.apache.kafka.streams.kstream.KStream;
 /** An application shop with a topology that Kafka Streams has built. Its input {@code in} is to get 8 partitions. */
 abstract class AbstractGrowthTest {
 
-    static final TopicChange CHANGE = new TopicChange.AddPartitions("in", 8);
+    static final String COPY = "shop-in-by-key";
     static final Duration MINUTE = Duration.ofMinutes(1);
     static final Instant NOW = Instant.parse("2030-01-01T00:00:00Z");
 
@@ -42,7 +51,7 @@ abstract class AbstractGrowthTest {
     final Map<String, Integer> matched = new HashMap<>();
 
     /** The topics that do not have 4 partitions. The brokers do not show those with a negative number. */
-    final Map<String, Integer> sizes = new HashMap<>();
+    final Map<String, Integer> sizes = new HashMap<>(Map.of(COPY, 0));
 
     final List<TopicUse.Use> earlier = new ArrayList<>();
     final Set<Name> confirmed = EnumSet.of(Name.EARLIEST);
@@ -53,7 +62,20 @@ abstract class AbstractGrowthTest {
     boolean isOptimized = true;
     boolean isChanging;
     boolean isCompacted;
-    List<String> downstream = List.of();
+    boolean feedsState;
+    Optional<TopologyChanges> review = Optional.of(TopologyChanges.REJECT);
+    long recordsPerPartition = 5;
+
+    /** What the owner of the topic has confirmed. */
+    final Set<Name> confirmedForTopic = EnumSet.noneOf(Name.class);
+
+    /** The settings in which a topic differs from the brokers' defaults. */
+    final Map<String, Map<String, String>> settings = new HashMap<>();
+
+    final Map<String, Integer> replicas = new HashMap<>();
+
+    /** What other applications require. */
+    final List<Function<Growth, Growth.Needs>> others = new ArrayList<>();
 
     /** Replaces the reading that only has the {@link #backlog}. */
     Optional<Reading> reading = Optional.empty();
@@ -63,10 +85,14 @@ abstract class AbstractGrowthTest {
     }
 
     Impact impact(Consumer<StreamsBuilder> logic) {
-        return with(logic, (user, facts) -> CHANGE.impactOn(user, facts, confirmed));
+        return verdict(logic).impact();
     }
 
-    <T> T with(Consumer<StreamsBuilder> logic, BiFunction<TopicUser, TopicChange.BrokerFacts, T> question) {
+    GrowthPlan.Verdict verdict(Consumer<StreamsBuilder> logic) {
+        return plan(logic).verdicts().get("shop");
+    }
+
+    GrowthPlan plan(Consumer<StreamsBuilder> logic) {
         StreamsBuilder builder = new StreamsBuilder();
         logic.accept(builder);
         Properties optimized = new Properties();
@@ -87,17 +113,78 @@ abstract class AbstractGrowthTest {
                         isDescribed)),
                 flow.subtopologies().stream().collect(Collectors.toMap(TopicFlow.Subtopology::id, any -> runningTasks)),
                 protocols,
-                reading.orElse(new Reading(
-                        backlog, backlog, false, Optional.empty(), OptionalInt.empty(), OptionalLong.empty())),
-                downstream,
-                isChanging);
+                reading(),
+                feedsState,
+                isChanging,
+                review);
         Map<String, Integer> partitions = new HashMap<>();
-        CHANGE.needsPartitionsOf(user).forEach(topic -> {
+        BrokerFacts.related(user, "in").forEach(topic -> {
             boolean isMissing = InternalTopics.isChangelog("shop", topic) && !changelogs.contains(topic);
             partitions.put(topic, isMissing ? 0 : matched.getOrDefault(topic, sizes.getOrDefault(topic, 4)));
         });
         partitions.values().removeIf(size -> size < 0);
-        return question.apply(user, new TopicChange.BrokerFacts(partitions, isCompacted, Optional.empty()));
+        Map<String, CleanupPolicy> cleanup = new HashMap<>();
+        client.joined().subtopologies().stream()
+                .flatMap(each -> each.stateChangelogTopics().stream())
+                .forEach(topic -> cleanup.put(
+                        topic.name(),
+                        CleanupPolicy.of(topic.topicConfigs().stream()
+                                .collect(Collectors.toMap(each -> each.key(), each -> each.value())))));
+        return plan(user, partitions, cleanup);
+    }
+
+    /** Returns the plan if shop has no known topology. */
+    GrowthPlan planForConsumer() {
+        var read = new ApplicationTopics.Use("in", Role.INPUT, Source.OBSERVED, Optional.of(NOW));
+        var topics = new ApplicationTopics("shop", false, false, List.of(read), List.of());
+        var user = new TopicUser(topics, Optional.empty(), Map.of(), protocols, reading(), feedsState, false, review);
+        return plan(user, Map.of(), Map.of());
+    }
+
+    private Reading reading() {
+        return reading.orElse(
+                new Reading(backlog, backlog, false, Optional.empty(), OptionalInt.empty(), OptionalLong.empty()));
+    }
+
+    private GrowthPlan plan(TopicUser user, Map<String, Integer> partitions, Map<String, CleanupPolicy> cleanup) {
+        var facts = new BrokerFacts(
+                partitions,
+                cleanup,
+                Map.of("in", config("in"), COPY, config(COPY)),
+                Map.of("in", replicas.getOrDefault("in", 1), COPY, replicas.getOrDefault(COPY, 1)));
+        List<Long> ends = Collections.nCopies(sizes.getOrDefault("in", 4), recordsPerPartition);
+        Growth growth = Growth.of(new GrowingTopic("in", 8, ends, isCompacted));
+        List<Growth.Needs> needs = new ArrayList<>();
+        others.forEach(other -> needs.add(other.apply(growth)));
+        needs.add(growth.needsOf(user, facts));
+        return new GrowthPlan(
+                growth, needs, List.of(), new Confirmations(Map.of("shop", confirmed, "in", confirmedForTopic)));
+    }
+
+    private Config config(String topic) {
+        Map<String, String> own = settings.getOrDefault(topic, Map.of());
+        Map<String, String> all = new HashMap<>(Map.of(
+                "cleanup.policy", "delete",
+                "retention.ms", "604800000",
+                "retention.bytes", "-1",
+                "min.insync.replicas", "1",
+                "unclean.leader.election.enable", "false",
+                "max.message.bytes", "1048588",
+                "message.timestamp.type", "CreateTime",
+                "message.timestamp.before.max.ms", String.valueOf(Long.MAX_VALUE),
+                "message.timestamp.after.max.ms", "3600000"));
+        all.putAll(own);
+        return new Config(all.keySet().stream()
+                .map(name -> new ConfigEntry(
+                        name,
+                        all.get(name),
+                        own.containsKey(name) ? ConfigSource.DYNAMIC_TOPIC_CONFIG : ConfigSource.DEFAULT_CONFIG,
+                        false,
+                        false,
+                        List.of(),
+                        ConfigEntry.ConfigType.UNKNOWN,
+                        null))
+                .toList());
     }
 
     private static TopologySummary summary(ClientTopology client, TopicFlow flow) {

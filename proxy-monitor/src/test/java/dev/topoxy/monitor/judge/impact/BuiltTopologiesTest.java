@@ -156,7 +156,7 @@ class BuiltTopologiesTest extends AbstractGrowthTest {
 
     private void runWithFivePartitionsBehindRepartition() {
         sizes.putAll(Map.of(SHUFFLED, 5, "shop-latest-changelog", 5));
-        confirmed.add(Name.LATE_RECORDS);
+        confirmed.addAll(List.of(Name.LATE_RECORDS, Name.OUT_OF_ORDER));
     }
 
     @Test
@@ -199,9 +199,12 @@ class BuiltTopologiesTest extends AbstractGrowthTest {
                 .join(builder.stream("other"), (one, other) -> one, JoinWindows.ofTimeDifferenceWithNoGrace(MINUTE));
 
         assertThat(outcome(join)).isEqualTo(Outcome.UNKNOWN);
-        assertThat(impact(join).conditions()).last().asString().contains("LATE_RECORDS", "metadata.max.age.ms");
+        assertThat(verdict(join).conditions()).last().asString().contains("LATE_RECORDS", "metadata.max.age.ms");
 
         confirmed.add(Name.LATE_RECORDS);
+        assertThat(outcome(join)).isEqualTo(Outcome.UNKNOWN);
+
+        confirmed.add(Name.OUT_OF_ORDER);
         assertThat(outcome(join)).isEqualTo(Outcome.FINE);
     }
 
@@ -224,7 +227,7 @@ class BuiltTopologiesTest extends AbstractGrowthTest {
 
     @Test
     void a_repartition_topic_with_the_size_of_its_input_may_or_may_not_be_fixed() {
-        confirmed.add(Name.LATE_RECORDS);
+        confirmed.addAll(List.of(Name.LATE_RECORDS, Name.OUT_OF_ORDER));
         assertThat(outcome(BuiltTopologiesTest::latestBehindRepartition)).isEqualTo(Outcome.UNKNOWN);
 
         confirmed.add(Name.FIXED_PARTITIONS);
@@ -269,8 +272,11 @@ class BuiltTopologiesTest extends AbstractGrowthTest {
     }
 
     @Test
-    void an_application_that_breaks_anyway_has_no_conditions() {
-        assertThat(conditions(builder -> in(builder).groupByKey().count())).isEmpty();
+    void no_confirmation_replaces_the_deployment_of_the_copy() {
+        confirmed.addAll(List.of(Name.values()));
+        confirmedForTopic.addAll(List.of(Name.values()));
+
+        assertThat(outcome(builder -> in(builder).groupByKey().count())).isEqualTo(Outcome.STOPS);
     }
 
     @Test
@@ -285,7 +291,7 @@ class BuiltTopologiesTest extends AbstractGrowthTest {
     }
 
     private List<Name> conditions(Consumer<StreamsBuilder> logic) {
-        return impact(logic).conditions().stream().map(Condition::name).toList();
+        return verdict(logic).conditions().stream().map(Condition::name).toList();
     }
 
     private Outcome outcome(Consumer<StreamsBuilder> logic) {

@@ -45,7 +45,7 @@ class BrokerTopicTest {
 
     @Test
     void the_groups_are_listed_although_a_partition_has_no_leader() {
-        assertThat(BrokerTopic.ask(brokers, "orders", () -> {}).groups()).containsExactly("shop");
+        assertThat(BrokerTopic.ask(brokers, "orders", () -> {}).groups()).containsOnlyKeys("shop");
     }
 
     @ParameterizedTest
