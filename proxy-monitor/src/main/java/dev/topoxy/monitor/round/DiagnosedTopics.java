@@ -25,10 +25,8 @@ record DiagnosedTopics(GroupCatalog groups, Set<String> diagnosed, Verdicts verd
     }
 
     @Override
-    public boolean hasSeen(String name, String topic) {
-        return verdicts.find(name)
-                .filter(verdict -> verdict.snapshot().topics().contains(topic))
-                .isPresent();
+    public Set<String> seenTopics(String name) {
+        return verdicts.find(name).map(verdict -> verdict.snapshot().topics()).orElse(Set.of());
     }
 
     @Override

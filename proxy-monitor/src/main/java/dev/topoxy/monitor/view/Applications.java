@@ -23,6 +23,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -134,10 +135,8 @@ public final class Applications implements TopicDirectory.Sources {
     }
 
     @Override
-    public boolean hasSeen(String name, String topic) {
-        return lastVerdict(name)
-                .filter(verdict -> verdict.snapshot().topics().contains(topic))
-                .isPresent();
+    public Set<String> seenTopics(String name) {
+        return lastVerdict(name).map(verdict -> verdict.snapshot().topics()).orElse(Set.of());
     }
 
     @Override

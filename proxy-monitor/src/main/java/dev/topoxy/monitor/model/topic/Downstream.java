@@ -7,6 +7,7 @@ import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -15,23 +16,23 @@ import java.util.function.Function;
 /** Follows the outputs of some applications through all others, to those that may keep state. */
 public final class Downstream {
 
-    private record Node(String name, boolean mayHaveState, List<String> reads, List<String> writes) {}
+    private record Node(String name, boolean mayHaveState, List<String> reads, List<String> writes) {
+
+        static Node of(ApplicationTopics topics) {
+            return new Node(
+                    topics.application(),
+                    !topics.isDescribed() || !topics.stores().isEmpty(),
+                    topics.reads(),
+                    topics.writes());
+        }
+    }
 
     private final SortedMap<String, String> withState = new TreeMap<>();
     private final Set<String> feedingState;
 
     /** Reads the directory once, unless there are no applications to follow. */
     public Downstream(TopicDirectory directory, Set<String> writers) {
-        List<Node> all = writers.isEmpty()
-                ? List.of()
-                : directory
-                        .all()
-                        .map(each -> new Node(
-                                each.application(),
-                                !each.isDescribed() || !each.stores().isEmpty(),
-                                each.reads(),
-                                each.writes()))
-                        .toList();
+        List<Node> all = writers.isEmpty() ? List.of() : candidates(directory, writers);
         List<Node> first =
                 all.stream().filter(each -> writers.contains(each.name)).toList();
         Map<String, String> reached = reach(first, Node::writes, byTopic(all, Node::reads));
@@ -40,6 +41,25 @@ public final class Downstream {
                 .toList();
         stateful.forEach(each -> withState.put(each.name, reached.get(each.name)));
         feedingState = reach(stateful, Node::reads, byTopic(all, Node::writes)).keySet();
+    }
+
+    /** Returns the writers and all that their outputs may reach, sorted by name. The snapshots of others stay packed. */
+    private static List<Node> candidates(TopicDirectory directory, Set<String> writers) {
+        Map<String, List<String>> unvisited = directory.possibleReaders();
+        SortedMap<String, Node> found = new TreeMap<>();
+        Deque<String> names = new ArrayDeque<>(writers);
+        while (!names.isEmpty()) {
+            String name = names.remove();
+            if (!found.containsKey(name)) {
+                Node node = Node.of(directory.of(name));
+                found.put(name, node);
+                node.writes.stream()
+                        .map(unvisited::remove)
+                        .filter(Objects::nonNull)
+                        .forEach(names::addAll);
+            }
+        }
+        return List.copyOf(found.values());
     }
 
     /** Returns the applications that may keep state and get these outputs, each with one input through which it does. */

@@ -279,6 +279,13 @@ public final class TopicCollector {
         return uses.containsKey(topic) || earlierInternal.contains(topic);
     }
 
+    /** Returns the topics that the application reads, by the evidence so far. */
+    Stream<String> reads() {
+        return uses.entrySet().stream()
+                .filter(topic -> topic.getValue().keySet().stream().anyMatch(Role::isRead))
+                .map(Map.Entry::getKey);
+    }
+
     public ApplicationTopics collect() {
         return new ApplicationTopics(
                 application,

@@ -15,9 +15,12 @@ import dev.topoxy.monitor.model.topic.ApplicationTopics.Use;
 import dev.topoxy.monitor.observe.group.Membership;
 import dev.topoxy.monitor.observe.query.RequestedTopics;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -46,8 +49,8 @@ public final class TopicDirectory {
         /** Unpacks the snapshot of an application's last diagnosis. */
         Optional<Application> lastSnapshot(String name);
 
-        /** Returns whether the last diagnosis of an application has found a use of a topic. Unpacks nothing. */
-        boolean hasSeen(String name, String topic);
+        /** Returns the topics of which the last diagnosis of an application has found a use. Unpacks nothing. */
+        Set<String> seenTopics(String name);
 
         /** Returns the internal topics of a streams group, if the brokers have named them since the given time. */
         Optional<RequestedTopics> requestedTopics(String name, Instant since);
@@ -112,16 +115,27 @@ public final class TopicDirectory {
         return sources.names().stream().map(this::of);
     }
 
-    /** Returns the applications that use or have used any of some topics, sorted by name. Only unpacks their snapshots. */
-    public Stream<ApplicationTopics> usersOf(Set<String> topics) {
+    /** Returns the applications that use or have used a topic, sorted by name. Only unpacks their snapshots. */
+    public Stream<ApplicationTopics> usersOf(String topic) {
         return sources.names().stream()
                 .map(this::topologyOf)
-                .filter(known -> topics.stream()
-                        .anyMatch(topic -> known.collector.has(topic)
-                                || known.earlier.contains(topic)
-                                || sources.hasSeen(known.name, topic)))
+                .filter(known -> known.collector.has(topic)
+                        || known.earlier.contains(topic)
+                        || sources.seenTopics(known.name).contains(topic))
                 .map(known -> complete(known, sources.lastSnapshot(known.name)))
-                .filter(each -> each.uses().stream().anyMatch(use -> topics.contains(use.topic())));
+                .filter(each -> !each.usesOf(topic).isEmpty());
+    }
+
+    /** Returns the applications that may read each topic. Unpacks no snapshot, so some only use it in another way. */
+    Map<String, List<String>> possibleReaders() {
+        Map<String, List<String>> readers = new HashMap<>();
+        for (String name : sources.names()) {
+            Set<String> topics = new HashSet<>(sources.seenTopics(name));
+            topologyOf(name).collector.reads().forEach(topics::add);
+            topics.forEach(topic ->
+                    readers.computeIfAbsent(topic, first -> new ArrayList<>(1)).add(name));
+        }
+        return readers;
     }
 
     /**

@@ -64,7 +64,7 @@ public final class TopicReport {
         this.directory = new TopicDirectory(applications);
         this.topic = topic;
         applications.demandAll();
-        directory.usersOf(Set.of(topic)).forEach(user -> {
+        directory.usersOf(topic).forEach(user -> {
             users.put(user.application(), user.usesOf(topic));
             if (user.reads().contains(topic) && !user.writes().isEmpty()) {
                 forwarders.add(user.application());
