@@ -83,7 +83,9 @@ public final class GrowthBenchmark implements AutoCloseable {
             List.of("topologies", "versions?", "protocol-switch", "export", "versions", "check-protocol");
     private static final List<TopicCase> OF_TOPIC = List.of(
             new TopicCase("READERS with chains", TopicScenario::readersWithChains, 20),
+            new TopicCase("READERS with one output", TopicScenario::readersWithOneOutput, 20),
             new TopicCase("READERS with state", TopicScenario::readersWithState, 20),
+            new TopicCase("APPLICATIONS, one reader", TopicScenario::oneReaderAmong, 100),
             new TopicCase("SUBTOPOLOGIES", TopicScenario::row, 30),
             new TopicCase("SUBTOPOLOGIES repartition()", TopicScenario::rowWithRepartitions, 30),
             new TopicCase("SUBTOPOLOGIES mixed sizes", TopicScenario::rowWithMixedSizes, 30));

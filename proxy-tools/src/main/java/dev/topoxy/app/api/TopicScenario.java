@@ -53,6 +53,25 @@ record TopicScenario(Map<String, StreamsGroupTopologyDescription> applications, 
         return new TopicScenario(applications, Map.of());
     }
 
+    /** All readers write one topic, which as many applications with state read. So each reader reaches them all. */
+    static TopicScenario readersWithOneOutput(int readers) {
+        Map<String, StreamsGroupTopologyDescription> applications = new HashMap<>();
+        for (int number = 0; number < readers; number++) {
+            applications.put("app-" + number, hop(INPUT, false, "shared"));
+            applications.put("next-" + number, hop("shared", true, "output-" + number));
+        }
+        return new TopicScenario(applications, Map.of());
+    }
+
+    /** The usual question: the topic has one reader, and the other applications have nothing to do with it. */
+    static TopicScenario oneReaderAmong(int size) {
+        Map<String, StreamsGroupTopologyDescription> applications = new HashMap<>();
+        for (int number = 0; number < size; number++) {
+            applications.put("app-" + number, hop(number == 0 ? INPUT : "input-" + number, true, "output-" + number));
+        }
+        return new TopicScenario(applications, Map.of());
+    }
+
     /** Each reader has state, and so needs steps of its own. */
     static TopicScenario readersWithState(int readers) {
         Map<String, StreamsGroupTopologyDescription> applications = new HashMap<>();
