@@ -281,7 +281,8 @@ public abstract class TopicChangeTrials {
                 : topic(
                         trial.topic(),
                         "--partitions=" + TopicChanges.AFTER,
-                        "--confirm=" + trial.id + ":earliest," + trial.id + ":late_records");
+                        "--confirm=%1$s:earliest,%1$s:late_records,%1$s:out_of_order,%2$s:keyed_producers"
+                                .formatted(trial.id, trial.topic()));
         Outcome outcome = trial.outcome();
         int exitCode = outcome == Outcome.FINE ? 0 : 1;
         all.assertThat(reply.json.findValuesAsText("outcome"))

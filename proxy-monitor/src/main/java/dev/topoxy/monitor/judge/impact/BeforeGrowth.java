@@ -74,11 +74,22 @@ final class BeforeGrowth extends Growth {
         if (reachesState) {
             all.addAll(againstLateRecords(user));
         }
+        if (reachesState && topic.partitions() == 1) {
+            all.add(keyedProducers());
+        }
         all.add(keepsUp(user));
         all.add(ReaderSteps.findPartitions(user, Status.NOT_YET));
         all.add(ReaderSteps.checkSkipped(user, Status.NOT_YET, ""));
         all.addAll(ReaderSteps.restoreResetPolicy(user, Status.NOT_YET));
         return all;
+    }
+
+    /** One partition keeps all records in order, whatever the producers do, so its records show nothing about them. */
+    private static Requirement keyedProducers() {
+        return Requirement.checking(
+                        Step.CHECK_RECORDS, Optional.empty(), Condition.KEYED_PRODUCERS, "If not, change them.")
+                .unless(List.of(Condition.ANY_ORDER))
+                .otherwise(UNKNOWN.because("A key's records lose their order if the producers spread them."));
     }
 
     private List<Requirement> againstLateRecords(TopicUser user) {

@@ -60,7 +60,7 @@ record ByteCopy(TopicUser user, String input, CopyTopic topic, boolean holdsKeys
 
     private String howToDeploy() {
         return "Read " + topic.name() + " wherever the code reads " + input + ", and end the topology with this copy."
-                + " Only deploy if the command passes for the new `topology.describe()`."
+                + " Write its `describe()` to topology.txt, and only deploy if the command passes."
                 + (user.mayUse(GroupType.CLASSIC)
                         ? " Stop all instances first, and publish the topology afterwards."
                         : "")

@@ -20,6 +20,7 @@ public record Condition(Name name, String statement) {
         EARLIEST,
         FIXED_PARTITIONS,
         COPY_CHECKED,
+        KEYED_PRODUCERS,
         ANY_ORDER,
         LATE_RECORDS,
         NO_IDLING,
@@ -62,6 +63,12 @@ public record Condition(Name name, String statement) {
             Name.COPY_CHECKED,
             "`topoxy check-copy` exits with 0, and the application sets no `partitioner.class`,"
                     + " `partitioner.ignore.keys` or lower `max.request.size`.");
+
+    static final Condition KEYED_PRODUCERS = new Condition(
+            Name.KEYED_PRODUCERS,
+            "All producers will send the records of a key to the same partition. That is false for round-robin, for"
+                    + " `partitioner.ignore.keys`, and if one key comes from clients that hash differently, as Java and"
+                    + " librdkafka do by default.");
 
     static final Condition ANY_ORDER = new Condition(
             Name.ANY_ORDER,

@@ -41,8 +41,9 @@ final class ReaderSteps {
     }
 
     static Requirement startProducers(Status status) {
-        String text = "Start the producers as new processes. One that has only paused keeps using the old partitions"
-                + " for up to `metadata.max.age.ms`.";
+        String text =
+                "Once no reader has a lag, start the producers as new processes. One that has only paused keeps using"
+                        + " the old partitions for up to `metadata.max.age.ms`.";
         return Requirement.ofTopic(Step.START_PRODUCERS, status, text).orConfirmedAs(Name.START_PRODUCERS);
     }
 

@@ -20,7 +20,7 @@ final class ReviewSteps {
     }
 
     static Requirement restore(TopicUser user, Status status) {
-        String text = "If you have changed `topology.changes` for the deployment, set it back in each proxy."
+        String text = "If you have changed `topology.changes.groups` for the deployment, undo that in each proxy."
                 + (user.review().equals(Optional.of(TopologyChanges.ALLOW))
                         ? " With `allow`, which it has now, none of its deployments is reviewed."
                         : "");

@@ -24,6 +24,7 @@ import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
@@ -89,7 +90,11 @@ abstract class AbstractGrowthTest {
     }
 
     GrowthPlan.Verdict verdict(Consumer<StreamsBuilder> logic) {
-        return plan(logic).verdicts().get("shop");
+        return verdict(plan(logic), "shop");
+    }
+
+    static GrowthPlan.Verdict verdict(GrowthPlan plan, String application) {
+        return Objects.requireNonNull(plan.verdicts().get(application));
     }
 
     GrowthPlan plan(Consumer<StreamsBuilder> logic) {

@@ -36,6 +36,7 @@ import java.util.OptionalLong;
 import java.util.Random;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.apache.kafka.common.GroupType;
 import org.apache.kafka.common.utils.Bytes;
 import org.apache.kafka.streams.KeyValue;
@@ -54,17 +55,32 @@ import org.junit.jupiter.api.Test;
 /** Checks which steps an application gets, and their statuses. {@code FollowedPlansIT} follows them with real ones. */
 class GrowthPlanTest extends AbstractGrowthTest {
 
-    private static final Consumer<StreamsBuilder> FILTER =
-            builder -> in(builder).to("out");
-    private static final Consumer<StreamsBuilder> COUNT = builder -> count(in(builder));
-    private static final Consumer<StreamsBuilder> COPIED_COUNT = builder -> {
+    private static final Consumer<StreamsBuilder> FILTER = GrowthPlanTest::filter;
+    private static final Consumer<StreamsBuilder> COUNT = GrowthPlanTest::directCount;
+    private static final Consumer<StreamsBuilder> COPIED_COUNT = GrowthPlanTest::copiedCount;
+    private static final Consumer<StreamsBuilder> REPARTITIONED_COUNT = GrowthPlanTest::repartitionedCount;
+    private static final Consumer<StreamsBuilder> MERGE = GrowthPlanTest::merge;
+
+    private static void filter(StreamsBuilder builder) {
+        in(builder).to("out");
+    }
+
+    private static void directCount(StreamsBuilder builder) {
+        count(in(builder));
+    }
+
+    private static void copiedCount(StreamsBuilder builder) {
         count(builder.stream(COPY));
         in(builder).to(COPY);
-    };
-    private static final Consumer<StreamsBuilder> REPARTITIONED_COUNT =
-            builder -> count(in(builder).repartition(Repartitioned.as("shuffled")));
-    private static final Consumer<StreamsBuilder> MERGE =
-            builder -> in(builder).merge(builder.stream("other.v1")).to("out");
+    }
+
+    private static void repartitionedCount(StreamsBuilder builder) {
+        count(in(builder).repartition(Repartitioned.as("shuffled")));
+    }
+
+    private static void merge(StreamsBuilder builder) {
+        in(builder).merge(builder.stream("other.v1")).to("out");
+    }
 
     private static void count(KStream<String, String> records) {
         records.groupByKey().count(Materialized.as("counts"));
@@ -104,7 +120,7 @@ class GrowthPlanTest extends AbstractGrowthTest {
         confirmed.addAll(List.of(Name.LATE_RECORDS, Name.OUT_OF_ORDER));
         assertThat(steps(FILTER)).doesNotContain(STOP_PRODUCERS, START_PRODUCERS);
         assertThat(plan(FILTER).isSafe()).isFalse();
-        assertThat(plan(FILTER).verdicts().get("billing").impact().outcome()).isEqualTo(Outcome.UNKNOWN);
+        assertThat(verdict(plan(FILTER), "billing").impact().outcome()).isEqualTo(Outcome.UNKNOWN);
 
         grow(true, OptionalLong.of(0));
         assertThat(due(FILTER)).containsExactly(CHECK_ORDER);
@@ -165,7 +181,7 @@ class GrowthPlanTest extends AbstractGrowthTest {
                 team.removeIf(any -> random.nextInt(5) == 0);
             }
             protocols = List.of(random.nextBoolean() ? GroupType.CLASSIC : GroupType.STREAMS);
-            review = Optional.of(TopologyChanges.values()[random.nextInt(3)]).filter(any -> random.nextInt(4) > 0);
+            review = Stream.of(TopologyChanges.values()).skip(random.nextInt(4)).findFirst();
             backlog = random.nextInt(5) == 0 ? OptionalLong.empty() : OptionalLong.of(random.nextInt(5) / 4);
             feedsState = random.nextBoolean();
             isChanging = random.nextInt(10) == 0;
@@ -175,8 +191,7 @@ class GrowthPlanTest extends AbstractGrowthTest {
             List<Step> due = due(plan);
             assertThat(due).isNotEmpty();
             assertThat(due.equals(List.of(ADD_PARTITIONS))).isEqualTo(plan.isSafe());
-            assertThat(plan.verdicts().get("shop").impact().outcome() == Outcome.FINE)
-                    .isEqualTo(plan.isSafe());
+            assertThat(verdict(plan, "shop").impact().outcome() == Outcome.FINE).isEqualTo(plan.isSafe());
             safe += plan.isSafe() ? 1 : 0;
         }
         assertThat(safe).isBetween(50, 250);
@@ -316,6 +331,17 @@ class GrowthPlanTest extends AbstractGrowthTest {
         reading = Optional.of(
                 new Reading(backlog, backlog, true, Optional.empty(), OptionalInt.empty(), OptionalLong.empty()));
         assertThat(due(FILTER)).containsExactly(STOP_PRODUCERS);
+    }
+
+    @Test
+    void a_single_partition_does_not_show_whether_the_producers_keep_a_key_together() {
+        feedsState = true;
+        confirmed.add(Name.LATE_RECORDS);
+        sizes.put("in", 1);
+        assertThat(due(FILTER)).containsExactly(CHECK_RECORDS);
+
+        confirmedForTopic.add(Name.KEYED_PRODUCERS);
+        assertThat(due(FILTER)).containsExactly(ADD_PARTITIONS);
     }
 
     @Test
