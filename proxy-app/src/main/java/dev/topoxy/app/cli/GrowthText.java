@@ -1,6 +1,7 @@
 package dev.topoxy.app.cli;
 
 import static dev.topoxy.app.cli.PlainText.INDENT;
+import static dev.topoxy.monitor.judge.impact.Step.CHECK_RECORDS;
 
 import dev.topoxy.app.api.TopicUsers;
 import dev.topoxy.app.api.TopicUsers.Change;
@@ -32,10 +33,14 @@ final class GrowthText {
      */
     record Question(int partitions, String confirmed, List<String> connection, boolean listsAllSteps) {}
 
+    /** Up to this step, a check can show that the state cannot stay in place. */
+    private static final int LAST_CHECK = CHECK_RECORDS.number();
+
     private final TopicUsers users;
     private final Change change;
     private final Question question;
     private final Map<String, Impact> impacts;
+    private final Set<String> topicUsers;
     private final List<Step> due;
     private final PlainText text = new PlainText();
 
@@ -44,6 +49,7 @@ final class GrowthText {
         this.change = change;
         this.question = question;
         impacts = change.impacts().stream().collect(Collectors.toMap(Impact::application, each -> each, (a, b) -> a));
+        topicUsers = users.uses().stream().map(TopicUsers.Use::application).collect(Collectors.toSet());
         due = change.steps().stream().filter(Step::isDue).toList();
         text.paragraph("", verdict());
         change.obstacles().forEach(each -> text.paragraph(INDENT, each));
@@ -51,11 +57,11 @@ final class GrowthText {
             addAll();
         } else {
             due.forEach(this::addDue);
-            addOtherTeams();
+            change.impacts().stream().filter(any -> isComplete()).forEach(this::addImpact);
         }
         text.add("");
-        addMoves();
-        text.paragraph("", String.join(" ", users.limits()));
+        Stream<String> notes = Stream.concat(Stream.of(idleTeams(), moves()), users.limits().stream());
+        text.paragraph("", words(notes.filter(note -> !note.isEmpty())));
         addNextCommand();
     }
 
@@ -71,30 +77,45 @@ final class GrowthText {
         if (change.stage() == Stage.BEFORE) {
             return switch (change.result()) {
                 case SAFE -> "Add the partitions to " + topic + " now. All applications that Topoxy can see are ready.";
-                case BREAKS -> "Do not add partitions to " + topic + " yet: that would break applications.";
+                case BREAKS -> "Do not add partitions to " + topic + " yet: that would break " + broken() + ".";
                 case UNKNOWN -> "Do not add partitions to " + topic + " yet: Topoxy cannot tell whether that is safe.";
             };
         }
         return topic + " has " + HumanReadable.plural(question.partitions, "partition")
                 + switch (change.result()) {
                     case SAFE -> ", and all applications that Topoxy can see are fine with them.";
-                    case BREAKS -> ", and that has broken applications.";
+                    case BREAKS -> ", and that has broken " + broken() + ".";
                     case UNKNOWN -> ". Topoxy cannot tell yet whether all applications are fine with them.";
                 };
+    }
+
+    private String broken() {
+        return HumanReadable.names(change.impacts().stream()
+                .filter(each -> each.outcome().breaks())
+                .map(each -> LogText.escapeName(each.application()))
+                .toList());
     }
 
     private void addDue(Step step) {
         Impact impact = impacts.get(step.application());
         text.add("");
         text.addWithoutPrompt(teamOf(step) + ", step " + step.number() + ": " + step.title());
-        if (impact != null && (impact.outcome().breaks() || !isUser(impact))) {
+        if (impact != null && needsReason(impact)) {
             text.paragraph(INDENT, impact.reason());
         }
         addInstruction(step);
     }
 
-    private boolean isUser(Impact impact) {
-        return users.uses().stream().anyMatch(use -> use.application().equals(impact.application()));
+    /** Says what is broken, and why an application downstream is concerned. What would break is only said if there is room. */
+    private boolean needsReason(Impact impact) {
+        if (impact.outcome().breaks()) {
+            return change.stage() == Stage.AFTER || (isFirstAnswer() && due.size() == 1);
+        }
+        return !topicUsers.contains(impact.application());
+    }
+
+    private boolean isFirstAnswer() {
+        return question.confirmed.isEmpty();
     }
 
     private void addInstruction(Step step) {
@@ -112,21 +133,15 @@ final class GrowthText {
         return asksProxy ? words(Stream.concat(Stream.of(command), question.connection.stream())) : command;
     }
 
-    private void addOtherTeams() {
+    private String idleTeams() {
         Set<String> busy =
                 due.stream().map(Step::application).filter(Objects::nonNull).collect(Collectors.toSet());
-        List<Impact> others = change.impacts().stream()
-                .filter(each -> !busy.contains(each.application()))
+        List<String> idle = change.impacts().stream()
+                .map(Impact::application)
+                .filter(name -> !busy.contains(name))
+                .map(LogText::escapeName)
                 .toList();
-        if (isComplete()) {
-            others.forEach(this::addImpact);
-        } else if (!others.isEmpty() && change.obstacles().isEmpty()) {
-            List<String> names = others.stream()
-                    .map(each -> LogText.escapeName(each.application()))
-                    .toList();
-            text.add("");
-            text.paragraph("", "No step is due for " + HumanReadable.names(names) + ".");
-        }
+        return idle.isEmpty() || due.isEmpty() ? "" : "No step is due for " + HumanReadable.names(idle) + ".";
     }
 
     private void addAll() {
@@ -158,13 +173,18 @@ final class GrowthText {
     }
 
     private String teamOf(Step step) {
-        String application = step.application();
-        return application == null ? "Owner of " + LogText.escapeName(users.topic()) : LogText.escapeName(application);
+        String application = Objects.requireNonNullElse(step.application(), "");
+        return application.isEmpty()
+                ? "Owner of " + LogText.escapeName(users.topic())
+                : LogText.escapeName(application);
     }
 
-    private void addMoves() {
-        if (change.moves().isEmpty() || isComplete()) {
-            return;
+    /** Returns the ways of a move, as long as a user may still choose or need one. */
+    private String moves() {
+        boolean mayMove = due.isEmpty()
+                || due.stream().anyMatch(step -> step.number() <= LAST_CHECK || step.status() == Status.FAILED);
+        if (change.moves().isEmpty() || isComplete() || !(mayMove || isFirstAnswer())) {
+            return "";
         }
         List<String> ways = new ArrayList<>();
         for (MoveCase each : MoveCase.values()) {
@@ -177,7 +197,7 @@ final class GrowthText {
             }
         }
         String reason = change.obstacles().isEmpty() ? "Only a move gives state more tasks. " : "";
-        text.paragraph("", reason + "To move, see " + String.join(", and ", ways) + ". " + records());
+        return reason + "To move, see " + String.join(", and ", ways) + ". " + records();
     }
 
     private String records() {

@@ -81,13 +81,16 @@ public abstract class AbstractApiTest {
     }
 
     protected StubbedModel.Running startModel(TopologyHistory history, LiveMetrics metrics) {
+        return stubs(history, metrics).start();
+    }
+
+    protected StubbedModel stubs(TopologyHistory history, LiveMetrics metrics) {
         return new StubbedModel(registry, Clocks.wall(() -> ReportedMetrics.NOW))
                 .streams(streams)
                 .store(history, MAX_DESCRIPTION_BYTES, new TopologySummaryCache(heap.admin(), throttle))
                 .metrics(metrics)
                 .deployments(name -> deployment, name -> allowedChanges)
-                .heap(heap.groups(), heap.telemetry())
-                .start();
+                .heap(heap.groups(), heap.telemetry());
     }
 
     void serve(TopologyHistory history) throws IOException {

@@ -228,7 +228,7 @@ class CommandsIT {
             // The application has state, so the change is not safe without the steps.
             assertThat(ExampleKind.TOPIC_CHANGE.texts())
                     .isNotEmpty()
-                    .allSatisfy(command -> assertThat(shell.run("! " + command)).contains("Add the partitions."));
+                    .allSatisfy(command -> assertThat(shell.run("! " + command)).startsWith("Do not add partitions"));
 
             try (StreamsApp next = startApplication(proxy, "orders-next", settings)) {
                 NativeTopology.awaitAvailable(proxy, next.setup().applicationId());

@@ -61,7 +61,8 @@ class TopicChangesIT extends TopicChangeTrials {
         assertThatThrownBy(() -> run("topic", in, "--partitions=2"))
                 .isInstanceOfSatisfying(CommandException.class, e -> {
                     assertThat(e.exitCode()).isEqualTo(1);
-                    assertThat(e.output()).contains("Condition earliest:", "--confirm");
+                    assertThat(e.output())
+                            .contains("auto.offset.reset=earliest", "--confirm " + trial.id + ":earliest");
                 });
         String[] confirmed = {in, "--partitions=2", "--confirm=" + trial.id + ":earliest"};
         assertThat(topic(confirmed).exitCode()).isZero();
@@ -80,7 +81,8 @@ class TopicChangesIT extends TopicChangeTrials {
         admin.alterConsumerGroupOffsets("plain", Map.of(new TopicPartition(out, 0), new OffsetAndMetadata(1)))
                 .all()
                 .get();
-        assertThat(openConditions(topic(out, "--partitions=2"))).containsExactly("stateless", "earliest", "any_order");
+        assertThat(openConditions(topic(out, "--partitions=2")))
+                .containsExactly("stateless", "earliest", "catch_up", "any_order");
         String[] ofConsumer = {out, "--partitions=2", "--confirm=plain:stateless,plain:earliest,plain:any_order"};
         assertThat(topic(ofConsumer).exitCode()).isZero();
 
