@@ -231,10 +231,9 @@ class TopicUsersApiTest extends AbstractApiTest {
 
         push("shop", new Uuid(1, 1), Described.small("orders", "p", "counts", "out"));
 
-        assertThat(json(question).at("/change/impacts/0/conditions"))
-                .last()
-                .asString()
-                .contains("late_records", "join in shop misses");
+        assertThat(json(question).at("/change/impacts/0/conditions").toString())
+                .contains("late_records", "reader of its output");
+        assertThat(json(question).at("/change/impacts/1").toString()).contains("shop", "out_of_order");
     }
 
     @Test

@@ -11,6 +11,7 @@ import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -74,20 +75,19 @@ final class InputState {
     }
 
     boolean hasWindowsOrJoins() {
-        return moveCases().contains(MoveCase.WINDOWS_AND_JOINS);
+        return all().anyMatch(each -> joins(each) || each.stores().stream().anyMatch(this::isWindowed));
     }
 
-    /** Returns the ways in which these stores get to a new topic that is not compacted. */
+    /** Returns the ways in which these stores get to a new topic that is not compacted. A store of unknown kind may need both. */
     Set<MoveCase> moveCases() {
         Set<MoveCase> cases = EnumSet.noneOf(MoveCase.class);
-        Stream.concat(direct.stream(), behindTopics.stream()).distinct().forEach(each -> {
-            boolean joins = !each.joins().isEmpty() || each.mayBeJoined().size() > 1;
+        all().forEach(each -> {
             for (String store : each.stores()) {
-                boolean isWindowed = isWindowed(store);
-                if (joins || isWindowed) {
+                if (joins(each) || isWindowed(store) || cleanupOf(store).isEmpty()) {
                     cases.add(MoveCase.WINDOWS_AND_JOINS);
                 }
-                if (!isWindowed && (!joins || GENERATED_AGGREGATE.matcher(store).find())) {
+                if (!isWindowed(store)
+                        && (!joins(each) || GENERATED_AGGREGATE.matcher(store).find())) {
                     cases.add(MoveCase.COUNTS_AND_SUMS);
                 }
             }
@@ -95,9 +95,21 @@ final class InputState {
         return cases;
     }
 
+    private Stream<Subtopology> all() {
+        return Stream.concat(direct.stream(), behindTopics.stream());
+    }
+
+    private static boolean joins(Subtopology subtopology) {
+        return !subtopology.joins().isEmpty() || subtopology.mayBeJoined().size() > 1;
+    }
+
     /** Kafka Streams lets the changelogs of window and session stores delete old records, and no others. */
     private boolean isWindowed(String store) {
-        CleanupPolicy changelog = cleanup.get(InternalTopics.changelog(application, store));
-        return store.startsWith("KTABLE-SUPPRESS-") || (changelog != null && changelog.deletes());
+        return store.startsWith("KTABLE-SUPPRESS-")
+                || cleanupOf(store).filter(CleanupPolicy::deletes).isPresent();
+    }
+
+    private Optional<CleanupPolicy> cleanupOf(String store) {
+        return Optional.ofNullable(cleanup.get(InternalTopics.changelog(application, store)));
     }
 }

@@ -139,6 +139,9 @@ public final class TopicReport {
         boolean writersMatter = !(change.orElse(null) instanceof TopicChange.AddPartitions);
         limits.add("Topoxy cannot see " + (writersMatter ? "producers outside of applications, or " : "")
                 + "consumers that commit no offsets, such as the global table of an application that bypasses it.");
+        if (!writersMatter && !forwarders.isEmpty()) {
+            limits.add("It may also miss readers of the applications' outputs that bypass it.");
+        }
         return limits;
     }
 
