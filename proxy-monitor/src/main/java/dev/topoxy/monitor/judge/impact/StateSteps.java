@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.apache.kafka.common.GroupType;
 
 /**
@@ -30,6 +31,9 @@ record StateSteps(TopicUser user, GrowingTopic topic, BrokerFacts facts, InputTa
             all.addAll(copy(kept, kept.sizeOfState().orElse(kept.size())).deployed());
         } else if (!hazards.isEmpty()) {
             all.addAll(avoid(hazards));
+        } else if (input.size() == topic.target() && !input.fixableSinks().isEmpty()) {
+            // A size that is fixed after the change leaves no hazard behind, but its deployment has needed the review.
+            all.addAll(restoreReview());
         }
         List<String> mixed = behindCopy.orElse(input).state().storesBehindTopics();
         if (!mixed.isEmpty()) {
@@ -106,21 +110,27 @@ record StateSteps(TopicUser user, GrowingTopic topic, BrokerFacts facts, InputTa
     }
 
     private List<Requirement> fixSizes(Hazard hazard) {
-        boolean needsAllow =
-                user.mayUse(GroupType.STREAMS) && !user.review().equals(Optional.of(TopologyChanges.ALLOW));
+        boolean needsReview = user.mayUse(GroupType.STREAMS)
+                && user.review().orElse(TopologyChanges.REJECT) == TopologyChanges.REJECT;
         String otherwise =
                 "If not, set the size as below, where the records enter that topic now, and with the same serdes."
                         + (user.mayUse(GroupType.CLASSIC)
                                 ? " Stop all instances, deploy, and publish the topology."
                                 : "")
-                        + (needsAllow ? " Give it `allow` in `topology.changes.groups` for that deployment." : "");
+                        + (needsReview
+                                ? " Give it `allow-safe` in `topology.changes.groups` for that deployment."
+                                : "");
         Requirement fix = Requirement.checking(
                         Step.FIX_SIZES, user, hazard.unless().orElseThrow(), otherwise)
                 .withCode(input.fixableSinks().stream().map(this::fixedSize).toList())
                 .otherwise(hazard.impact());
+        return Stream.concat(Stream.of(fix), restoreReview().stream()).toList();
+    }
+
+    private List<Requirement> restoreReview() {
         return user.mayUse(GroupType.STREAMS)
-                ? List.of(fix, ReviewSteps.restore(user, ReviewSteps.isRestored(user)))
-                : List.of(fix);
+                ? List.of(ReviewSteps.restore(user, ReviewSteps.isRestored(user)))
+                : List.of();
     }
 
     private String fixedSize(String repartitionTopic) {

@@ -323,6 +323,16 @@ class GrowthPlanTest extends AbstractGrowthTest {
     }
 
     @Test
+    void the_review_is_also_set_back_if_the_size_is_only_fixed_after_the_change() {
+        assertThat(step(REPARTITIONED_COUNT, FIX_SIZES).instruction().text()).contains("`allow-safe`");
+
+        review = Optional.of(TopologyChanges.ALLOW_SAFE);
+        grow(true, OptionalLong.of(0));
+
+        assertThat(open(REPARTITIONED_COUNT)).contains(RESTORE_REVIEW).doesNotContain(FIX_SIZES);
+    }
+
+    @Test
     void the_producers_have_not_stopped_while_records_arrive_whatever_is_confirmed() {
         feedsState = true;
         confirmedForTopic.add(Name.STOP_PRODUCERS);
