@@ -3,20 +3,15 @@ import {moment} from '../lib/format.js';
 import {useJson} from '../lib/live.js';
 import {encode} from '../lib/names.js';
 import {href} from '../lib/router.js';
-import {Confirmation, GrowthPlan} from './growth-plan.js';
+import {useKept} from '../lib/ticks.js';
+import {GrowthPlan} from './growth-plan.js';
 import {NotLoaded} from './messages.js';
 import {Name, Sentence} from './text.js';
 
 const RESULTS = {
-  safe: change => `The applications that Topoxy can see are fine with ${change}.`,
-  breaks: change => `Applications would break after ${change}.`,
-  unknown: change => `Topoxy cannot tell whether ${change} is safe.`,
-};
-
-const RESULTS_AFTERWARDS = {
-  safe: change => `The applications that Topoxy can see have followed ${change}.`,
-  breaks: change => `Applications are broken after ${change}.`,
-  unknown: change => `Topoxy cannot tell whether all applications have followed ${change}.`,
+  safe: 'The applications that Topoxy can see are fine with the deletion.',
+  breaks: 'Applications would break after the deletion.',
+  unknown: 'Topoxy cannot tell whether the deletion is safe.',
 };
 
 const SOURCES = {described: 'In its topology', observed: 'Seen in its requests or offsets', guessed: 'Guessed from a name'};
@@ -44,9 +39,8 @@ function Uses({users: {uses, hasUnknownWriter}, cluster, now}) {
     ${!hasUnknownWriter && uses.length === 0 && html`<p class="reason">Topoxy can show no user. See what may be missing.</p>`}`;
 }
 
-function Change({path, subject}) {
-  const [confirmed, setConfirmed] = useState([]);
-  const source = useJson(confirmed.length === 0 ? path : `${path}&confirm=${encode(confirmed.join(','))}`);
+function Deletion({path}) {
+  const source = useJson(path + '?ifDeleted=true');
   const change = source.data?.change;
   if (source.error?.status === 400) {
     return html`<p class="reason warning" role="alert"><${Sentence} text=${source.error.message} /></p>`;
@@ -54,61 +48,65 @@ function Change({path, subject}) {
   if (change === undefined) {
     return html`<${NotLoaded} what="answer" source=${source} />`;
   }
-  const toggle = item => setConfirmed(confirmed.includes(item) ? confirmed.filter(each => each !== item) : [...confirmed, item]);
-  const confirmations = {confirmed, toggle};
-  const isMade = change.steps.some(({kind, status}) => kind === 'add_partitions' && status === 'done');
   return html`
-    <p class="topic-result" role="status"><b>${(isMade ? RESULTS_AFTERWARDS : RESULTS)[change.result](subject)}</b></p>
-    ${change.impacts.map(({application, outcome, reason, conditions}) => html`
+    <p class="topic-result" role="status"><b>${RESULTS[change.result]}</b></p>
+    ${change.impacts.map(({application, outcome, reason}) => html`
       <p class="reason ${TONES[outcome] ?? 'critical'}"><b><${Name} of=${application} length=${60} />: ${words(outcome)}.</b>
-        ${' '}<${Sentence} text=${reason} /></p>
-      ${conditions.map(({name, statement}) => html`
-        <${Confirmation} application=${application} condition=${name} confirmations=${confirmations}>
-          Condition <code>${name}</code>: <${Sentence} text=${statement} />
-        <//>`)}`)}
-    <${GrowthPlan} change=${change} confirmations=${confirmations} />`;
+        ${' '}<${Sentence} text=${reason} /></p>`)}`;
 }
 
-/** Who uses a topic, and what more partitions or its deletion would break. It only asks, and changes nothing. */
-export function TopicUsers({cluster, topic, now}) {
-  const path = `clusters/${encode(cluster)}/topics/${encode(topic)}`;
-  const [check, setCheck] = useState();
-  const source = useJson(path);
+/** The form for a change, and its answer. If the user has checked an increase in this tab, it continues with that. */
+function Changes({path, partitions, onCheck}) {
+  const [lastCount, keepCount] = useKept('growth-count ' + path);
+  const [check, setCheck] = useState({number: 0, count: lastCount >= (partitions ?? 1) ? lastCount : undefined});
+  // The field keeps its count when the topic grows.
+  const [proposed] = useState(check.count ?? 2 * (partitions ?? 1));
 
-  /** Each check gets a new key, so that it asks again, and never shows the answer to an earlier one. */
-  function ask(query, subject) {
-    setCheck({key: (check?.key ?? 0) + 1, path: path + query, subject});
-    source.retry();
+  /** Without a count, it checks the deletion. */
+  function ask(count) {
+    setCheck({number: check.number + 1, count});
+    onCheck();
   }
 
   function checkPartitions(event) {
     event.preventDefault();
     const count = event.target.elements.partitions.valueAsNumber;
-    ask('?ifPartitions=' + count, `an increase to ${count} partitions`);
+    keepCount(count);
+    ask(count);
   }
 
+  return html`
+    <form class="topic-change" onSubmit=${checkPartitions}>
+      <label>
+        ${partitions === undefined ? 'Raise to' : `From ${partitions} to`}${' '}
+        <input name="partitions" type="number" min=${partitions ?? 1} max=${MAX_PARTITIONS} defaultValue=${proposed}
+            aria-describedby="present-count" required />
+        ${' '}partitions
+      </label>
+      <button class="button" type="submit" aria-label="Check the increase">Check</button>
+      <small id="present-count">
+        Already added partitions? Enter the present count${partitions === undefined ? '' : `, ${partitions},`} for the remaining steps.
+      </small>
+      <span>Delete the topic</span>
+      <button class="button" type="button" aria-label="Check the deletion" onClick=${() => ask()}>Check</button>
+    </form>
+    ${check.count !== undefined ? html`<${GrowthPlan} key=${check.count} path=${path} count=${check.count} check=${check.number} />`
+      : check.number > 0 && html`<${Deletion} key=${check.number} path=${path} />`}`;
+}
+
+/** Who uses a topic, and what more partitions or its deletion would break. It only asks, and changes nothing. */
+export function TopicUsers({cluster, topic, now}) {
+  const path = `clusters/${encode(cluster)}/topics/${encode(topic)}`;
+  const source = useJson(path);
   const users = source.data;
   if (users === undefined) {
     return html`<${NotLoaded} what="answer" source=${source} />`;
   }
-  const partitions = users.partitions ?? 1;
   return html`
     <h3>Used by</h3>
     <${Uses} users=${users} cluster=${cluster} now=${now} />
     <h3>What would a change break?</h3>
-    <form class="topic-change" onSubmit=${checkPartitions}>
-      <label>
-        ${users.partitions === undefined ? 'Raise to' : `From ${partitions} to`}${' '}
-        <input name="partitions" type="number" min=${partitions} max=${MAX_PARTITIONS} defaultValue=${2 * partitions}
-            required />
-        ${' '}partitions
-      </label>
-      <button class="button" type="submit" aria-label="Check the increase">Check</button>
-      <span>Delete the topic</span>
-      <button class="button" type="button" aria-label="Check the deletion"
-          onClick=${() => ask('?ifDeleted=true', 'the deletion')}>Check</button>
-    </form>
-    ${check !== undefined && html`<${Change} ...${check} />`}
+    <${Changes} key=${path} path=${path} partitions=${users.partitions} onCheck=${source.retry} />
     <h3>What may be missing</h3>
     ${[...users.gaps, ...users.limits].map(text => html`<p class="topic-gap"><${Sentence} text=${text} /></p>`)}`;
 }

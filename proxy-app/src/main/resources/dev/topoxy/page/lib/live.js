@@ -254,6 +254,11 @@ export function useJson(path, revision) {
   return useSource(path, () => documentFeed(path, JSON.parse), revision);
 }
 
+/** Like {@link useJson}, but a new `round` asks again, and has no data until the proxy has answered. */
+export function useAnswer(path, round) {
+  return useSource(`${round} ${path}`, () => documentFeed(path, JSON.parse));
+}
+
 /** Follows a text, see {@link useSource}. */
 export function useText(path, revision) {
   return useSource(path, () => documentFeed(path, String), revision);

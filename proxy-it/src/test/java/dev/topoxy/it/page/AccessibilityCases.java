@@ -2,13 +2,9 @@ package dev.topoxy.it.page;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import dev.topoxy.app.testkit.Browser;
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
 import java.util.Map;
-import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
 /** The keyboard focus, and all views, live and stale, in both themes on small and large screens. */
@@ -56,10 +52,6 @@ abstract class AccessibilityCases extends PageCases {
 
     @Test
     void every_view_is_accessible_and_fits_on_phones_and_wide_screens() throws Exception {
-        String axe;
-        try (InputStream in = Objects.requireNonNull(getClass().getResourceAsStream("/axe.min.js"))) {
-            axe = new String(in.readAllBytes(), StandardCharsets.UTF_8);
-        }
         Map<String, String> views = Map.of(
                 "overview",
                 "",
@@ -80,7 +72,6 @@ abstract class AccessibilityCases extends PageCases {
         for (Map.Entry<String, String> view : views.entrySet()) {
             open(view.getValue());
             browser.await("document.querySelector('.skeleton, .lag-chart:empty') === null");
-            browser.evaluate(axe + ";0");
             for (boolean phone : new boolean[] {false, true}) {
                 for (boolean dark : new boolean[] {false, true}) {
                     int width = phone ? 390 : 1440;
@@ -99,17 +90,13 @@ abstract class AccessibilityCases extends PageCases {
                 .as("width of %s", view)
                 .isLessThanOrEqualTo(width);
         if (accessibility) {
-            assertThat(violations()).as("%s at %d px", view, width).isEmpty();
+            assertThat(Axe.violations(browser)).as("%s at %d px", view, width).isEmpty();
             browser.evaluate("document.body.classList.add('is-stale')");
             browser.screenshot(PICTURES.resolve(name + "-stale.png"));
-            assertThat(violations()).as("stale %s at %d px", view, width).isEmpty();
+            assertThat(Axe.violations(browser))
+                    .as("stale %s at %d px", view, width)
+                    .isEmpty();
             browser.evaluate("document.body.classList.remove('is-stale')");
         }
-    }
-
-    private JsonNode violations() {
-        return browser.evaluate("axe.run({resultTypes: ['violations']})"
-                + ".then(result => result.violations.map(each =>"
-                + " each.id + ': ' + each.nodes.map(node => node.html).join(' | ')))");
     }
 }
