@@ -14,6 +14,7 @@ import dev.topoxy.monitor.judge.diagnosis.CommandTemplate;
 import dev.topoxy.monitor.judge.impact.Growth.Stage;
 import dev.topoxy.monitor.judge.impact.MoveCase;
 import dev.topoxy.monitor.judge.impact.Requirement.Status;
+import dev.topoxy.monitor.judge.impact.Step.Kind;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -150,6 +151,10 @@ final class GrowthText {
             impact.conditions().forEach(each -> addCondition(impact, each));
         }
         for (Step step : change.steps()) {
+            // The topic may always have had its partitions.
+            if (change.stage() == Stage.AFTER && step.kind() == Kind.ADD_PARTITIONS) {
+                continue;
+            }
             String status = step.isDue() && step.status() != Status.FAILED ? "due" : TopicCommand.words(step.status());
             text.add("");
             text.add("Step " + step.number() + " [" + status + "] " + teamOf(step) + ": " + step.title());

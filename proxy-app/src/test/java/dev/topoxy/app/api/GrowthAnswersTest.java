@@ -134,6 +134,15 @@ class GrowthAnswersTest extends AbstractApiTest {
     }
 
     @Test
+    void nothing_says_that_a_topic_has_grown_if_it_never_has() throws Exception {
+        deploy("filter", builder -> builder.stream("orders").to("large-orders"));
+
+        assertThat(ask("orders --partitions 3 --all-steps").text)
+                .startsWith("orders has 3 partitions")
+                .doesNotContain(Step.ADD_PARTITIONS.title());
+    }
+
+    @Test
     void the_answer_of_an_older_proxy_is_refused() throws Exception {
         byte[] answer = """
                 {"topic": "orders", "uses": [], "change": {"result": "safe", "impacts": [], "steps": [], "obstacles": []}}

@@ -113,7 +113,7 @@ final class AfterGrowth extends Growth {
 
     /** Nothing shows afterwards whether records went to the wrong task, or overtook older ones. */
     private static Requirement wasPrepared() {
-        String otherwise = "If not, some results may be wrong: see " + GROWN_INPUT_GUIDE + ".";
+        String otherwise = "If the check fails, some results may be wrong: see " + GROWN_INPUT_GUIDE + ".";
         return Requirement.checking(Step.CHECK_PREPARATION, Optional.empty(), Condition.PREPARED, otherwise)
                 .otherwise(UNKNOWN.because(
                         "If the topic has ever grown without the steps, records may have missed their state."));

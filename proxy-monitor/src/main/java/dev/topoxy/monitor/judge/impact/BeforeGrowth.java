@@ -87,7 +87,10 @@ final class BeforeGrowth extends Growth {
     /** One partition keeps all records in order, whatever the producers do, so its records show nothing about them. */
     private static Requirement keyedProducers() {
         return Requirement.checking(
-                        Step.CHECK_RECORDS, Optional.empty(), Condition.KEYED_PRODUCERS, "If not, change them.")
+                        Step.CHECK_RECORDS,
+                        Optional.empty(),
+                        Condition.KEYED_PRODUCERS,
+                        "If the check fails, change them.")
                 .unless(List.of(Condition.ANY_ORDER))
                 .otherwise(UNKNOWN.because("A key's records lose their order if the producers spread them."));
     }

@@ -157,7 +157,7 @@ public abstract sealed class Growth permits BeforeGrowth, AfterGrowth {
                         Step.CHECK_STATE,
                         user,
                         Condition.STATELESS,
-                        "If not, publish its topology, or move to a new topic: docs/move.md.")
+                        "If the check fails, publish its topology, or move to a new topic: docs/move.md.")
                 .otherwise(UNKNOWN.because(
                         "Topoxy does not know what it does with the records, and keys move to other partitions."));
         return Stream.concat(Stream.of(stateless), ofReader(user, user.feedsState()).stream())

@@ -8,7 +8,7 @@ public enum MoveCase {
     WINDOWS_AND_JOINS,
     COUNTS_AND_SUMS;
 
-    static final String OTHERWISE = "If not, move to a new topic: docs/move.md.";
+    static final String OTHERWISE = "If the check fails, move to a new topic: docs/move.md.";
 
     /** Returns the section of the manual. */
     public String guide() {

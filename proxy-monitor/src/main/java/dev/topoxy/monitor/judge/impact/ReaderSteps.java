@@ -15,13 +15,13 @@ final class ReaderSteps {
     static Requirement resetPolicy(TopicUser user) {
         Impact skips = UNKNOWN.because("If it starts new partitions at their end, it skips their first records.");
         Requirement check = user.isShareGroup()
-                ? Requirement.checking(Step.RESET_POLICY, user, Condition.earliest(user), "If not, set it.")
+                ? Requirement.checking(Step.RESET_POLICY, user, Condition.earliest(user), "If the check fails, set it.")
                         .withCommand(StepCommands.startShareGroupAtEarliest(user.name()))
                 : Requirement.checking(
                                 Step.RESET_POLICY,
                                 user,
                                 Condition.earliest(user),
-                                "If not, change that, once it has committed offsets in all its present partitions.")
+                                "If the check fails, change that, once it has committed offsets in all its present partitions.")
                         .withCode(List.of("auto.offset.reset=earliest"));
         return check.otherwise(skips);
     }

@@ -113,7 +113,7 @@ record StateSteps(TopicUser user, GrowingTopic topic, BrokerFacts facts, InputTa
         boolean needsReview = user.mayUse(GroupType.STREAMS)
                 && user.review().orElse(TopologyChanges.REJECT) == TopologyChanges.REJECT;
         String otherwise =
-                "If not, set the size as below, where the records enter that topic now, and with the same serdes."
+                "If the check fails, set the size as below, where the records enter that topic now, and with the same serdes."
                         + (user.mayUse(GroupType.CLASSIC)
                                 ? " Stop all instances, deploy, and publish the topology."
                                 : "")
