@@ -27,6 +27,7 @@ import dev.topoxy.testkit.harness.Proxy;
 import dev.topoxy.testkit.process.OperatorShell;
 import dev.topoxy.testkit.topics.Edits;
 import dev.topoxy.testkit.topics.Feed;
+import dev.topoxy.testkit.topics.PlanFollower;
 import dev.topoxy.testkit.topics.Shape;
 import dev.topoxy.testkit.topics.ShapeApp;
 import dev.topoxy.testkit.topics.TopicChangePlatform;

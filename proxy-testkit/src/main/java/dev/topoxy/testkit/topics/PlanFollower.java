@@ -1,4 +1,4 @@
-package dev.topoxy.it.topics;
+package dev.topoxy.testkit.topics;
 
 import static dev.topoxy.testkit.topics.TopicChangePlatform.askAboutGrowth;
 import static dev.topoxy.testkit.topics.TopicChangePlatform.patiently;
@@ -8,9 +8,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.topoxy.testkit.harness.CommandResult;
 import dev.topoxy.testkit.harness.Proxy;
-import dev.topoxy.testkit.topics.Conditions;
-import dev.topoxy.testkit.topics.Feed;
-import dev.topoxy.testkit.topics.ShapeApp;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -26,14 +23,14 @@ import java.util.stream.Collectors;
  * Plays a user who knows an application's code, and otherwise only does what {@code topoxy topic} prints: takes the first
  * open step, and asks again.
  */
-final class PlanFollower {
+public final class PlanFollower {
 
     private static final Pattern SETTING = Pattern.compile("([a-z.]+)=(\\w+)");
     private static final Pattern STORES = Pattern.compile("stores: \\[([^]]+)]");
     private static final Pattern PLAN = Pattern.compile("topoxy topic (\\S+) --partitions (\\d+)");
 
     /** Runs a line in a shell. */
-    interface Shell {
+    public interface Shell {
         void paste(String line) throws Exception;
     }
 
@@ -49,24 +46,24 @@ final class PlanFollower {
     private final List<String> kinds = new ArrayList<>();
     private boolean areProducersStopped;
 
-    PlanFollower(Proxy proxy, Shell shell, ShapeApp app, Feed feed) {
+    public PlanFollower(Proxy proxy, Shell shell, ShapeApp app, Feed feed) {
         this.proxy = proxy;
         this.shell = shell;
         this.app = app;
         this.feed = feed;
     }
 
-    void confirm(String condition) {
+    public void confirm(String condition) {
         confirmed.add(app.id + ":" + condition);
     }
 
     /** Returns the kinds of the steps that were taken, in their order. */
-    List<String> kinds() {
+    public List<String> kinds() {
         return kinds;
     }
 
     /** Follows the steps until all are done, and Topoxy exits with 0. */
-    void follow(String topic, int partitions) {
+    public void follow(String topic, int partitions) {
         patiently("all steps for " + topic)
                 .atMost(Duration.ofMinutes(15))
                 .pollInterval(Duration.ofSeconds(12))
