@@ -2,42 +2,43 @@ package dev.topoxy.it.records;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.topoxy.monitor.share.fleet.Mode;
+import dev.topoxy.testkit.topics.Change;
+import dev.topoxy.testkit.topics.Change.Twist;
+import dev.topoxy.testkit.topics.Ending.Kind;
 import dev.topoxy.testkit.topics.Shape;
 import dev.topoxy.testkit.topics.Shape.Logic;
 import dev.topoxy.testkit.topics.Shape.Route;
 import dev.topoxy.testkit.topics.Shape.Source;
 import dev.topoxy.testkit.topics.TopicChangePlatform;
+import dev.topoxy.testkit.topics.Trait;
 import dev.topoxy.testkit.topics.TwinTrial;
-import dev.topoxy.testkit.topics.TwinTrial.Change;
 import dev.topoxy.testkit.topics.TwinTrial.Outcome;
-import dev.topoxy.testkit.topics.TwinTrial.Twist;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Plays a few changes that need no wait for new metadata. {@code scripts/run twins} plays hundreds of generated ones. */
+/** Plays a few changes of one application. {@code scripts/run twins} plays hundreds of generated ones. */
 class TwinsIT {
 
     @Test
     void only_the_changes_that_leave_the_results_of_the_twin_get_exit_code_0(@TempDir Path directory) throws Exception {
-        Shape latestValues = Shape.of(Source.STREAM, Route.FIXED_REPARTITION, Logic.PREDECESSOR);
+        Shape latestValues =
+                Shape.of(Source.STREAM, Route.DIRECT, Logic.PREDECESSOR).with(Trait.ROCKSDB, Trait.RESERIALIZED_KEYS);
         List<Change> changes = List.of(
-                Change.SWITCH,
-                new Change("streams", "a", 2, Twist.NONE),
-                new Change("streams", "a", 2, Twist.STARTS_AT_LATEST));
+                Change.SWITCH, Change.growth("streams", Twist.NONE), Change.growth("streams", Twist.LATEST_IN_CODE));
 
         try (TopicChangePlatform platform = new TopicChangePlatform(directory)) {
-            List<Outcome> outcomes = new TwinTrial(
-                            platform, platform.start(Mode.GATEWAY, "memory"), "twins", latestValues, changes)
-                    .play();
+            List<Outcome> outcomes =
+                    new TwinTrial(platform, platform.startReviewingGateway(), "twins", latestValues).play(changes);
 
             assertThat(outcomes)
-                    .extracting(each -> each.answer().exitCode())
+                    .extracting(each -> each.ending().kind())
                     .as("%s", outcomes)
-                    .containsExactly(0, 0, 1);
+                    .containsExactly(Kind.COMPLETE, Kind.COMPLETE, Kind.REFUSED);
             assertThat(outcomes.subList(0, 2)).allMatch(Outcome::isHarmless);
+            assertThat(outcomes.get(1).ending().steps()).contains("check_records", "create_topic", "deploy");
+            assertThat(outcomes.get(2).ending().where()).isEqualTo("reset_policy");
         }
     }
 }

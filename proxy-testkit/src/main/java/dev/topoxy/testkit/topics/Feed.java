@@ -1,22 +1,29 @@
 package dev.topoxy.testkit.topics;
 
-import dev.topoxy.testkit.harness.KafkaClients;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import dev.topoxy.testkit.topics.Shape.Logic;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.clients.producer.RecordMetadata;
+import org.apache.kafka.clients.producer.RoundRobinPartitioner;
+import org.apache.kafka.common.serialization.ByteArraySerializer;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Sends the same distinct records to some applications of one shape, one to each input in every tick, and knows their right
- * results. Every other record has one of twelve keys that recur. Timestamps count the ticks, so a pause leaves no gap.
+ * The producer of one application. It sends a distinct record to each input in every tick, and every other record has one of
+ * twelve keys that recur. Timestamps count the ticks, so a pause leaves no gap, and a burst spans minutes. In the end, all
+ * feeds of a shape have sent the same records, however they have paused. Thread-safe.
  */
 public final class Feed implements AutoCloseable {
 
@@ -25,122 +32,183 @@ public final class Feed implements AutoCloseable {
     /** Within this many ticks, each of the recurring keys gets a record. */
     public static final int ROUND = 24;
 
-    private record Event(String input, String key, String value, long time) {}
+    static final int ALL_TICKS = 900;
+
+    /** The limit of inputs with {@link Trait#LARGE_RECORDS}. */
+    static final int MAX_BYTES = 5 << 20;
+
+    /** The other ticks are kept for the final backlog. */
+    private static final int FLOWING_TICKS = 600;
+
+    /** One large record comes before the change, and one after it. */
+    private static final List<Integer> LARGE_TICKS = List.of(10, 700);
+
+    /**
+     * A record that reaches the logic from the left side.
+     *
+     * @param time its timestamp in the input
+     * @param row what the table has for the key at that time
+     */
+    record Event(@Nullable String key, String value, long time, String row) {}
+
+    private record Sent(@Nullable String key, String value, Future<RecordMetadata> receipt, String row) {}
 
     private final Shape shape;
     private final String bootstrap;
+    private final String application;
     private final long start = System.currentTimeMillis();
     private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
-    private final List<KafkaProducer<String, String>> producers = new ArrayList<>();
-    private final Map<String, KafkaProducer<String, String>> byApplication = new HashMap<>();
+    private final List<Sent> sent = new ArrayList<>();
+    private final Map<String, String> table = new HashMap<>();
 
-    /** The records that reach the logic from the left side. */
-    private final List<Event> sent = new ArrayList<>();
-
+    private @Nullable KafkaProducer<byte[], byte[]> producer;
     private int tick;
-    private boolean isRunning;
+    private boolean isFlowing;
 
     /** Writes the first rows of a table, and sends nothing else until {@link #resume}. */
-    public Feed(Shape shape, String bootstrap, List<String> applications) {
+    public Feed(Shape shape, String bootstrap, String application) {
         this.shape = shape;
         this.bootstrap = bootstrap;
-        restartProducerOf(applications);
-        for (int row = 0; shape.logic().readsTable() && row < rowsAhead(); row++) {
-            send(row(row));
-        }
-        producers.forEach(KafkaProducer::flush);
-        var unused = timer.scheduleWithFixedDelay(this::tick, 0, TICK.toMillis(), TimeUnit.MILLISECONDS);
-    }
-
-    /** A row is written long before a record needs it, so that the results do not depend on a race. */
-    private int rowsAhead() {
-        return shape.logic() == Logic.GLOBAL_JOIN ? ROUND : 150;
+        this.application = application;
+        sendRowsFor(0);
+        producer().flush();
+        var unused = timer.scheduleWithFixedDelay(this::flow, 0, TICK.toMillis(), TimeUnit.MILLISECONDS);
     }
 
     /** A new producer knows the topic's partitions at once. An old one finds them within five minutes. */
-    public synchronized void restartProducerOf(List<String> applications) {
-        producers.forEach(KafkaProducer::flush);
-        var producer = KafkaClients.producer(bootstrap, Map.of());
-        producers.add(producer);
-        applications.forEach(id -> byApplication.put(id, producer));
+    synchronized void restartProducer() {
+        if (producer != null) {
+            producer.close(Duration.ofMinutes(1));
+            producer = null;
+        }
+    }
+
+    private KafkaProducer<byte[], byte[]> producer() {
+        if (producer == null) {
+            Map<String, Object> settings =
+                    new HashMap<>(Map.of("bootstrap.servers", bootstrap, "max.request.size", MAX_BYTES));
+            if (shape.has(Trait.FOREIGN_PRODUCERS)) {
+                settings.put("partitioner.class", RecordFormats.Crc32Partitioner.class);
+            } else if (!keepsKeysTogether()) {
+                settings.put("partitioner.class", RoundRobinPartitioner.class);
+            }
+            producer = new KafkaProducer<>(settings, new ByteArraySerializer(), new ByteArraySerializer());
+        }
+        return producer;
+    }
+
+    boolean keepsKeysTogether() {
+        return !shape.has(Trait.ROUND_ROBIN_PRODUCERS);
     }
 
     public synchronized void resume() {
-        isRunning = true;
+        isFlowing = true;
     }
 
-    public synchronized void pause() {
-        isRunning = false;
-        producers.forEach(KafkaProducer::flush);
-    }
-
-    /** Returns the number of partitions that the producer of an application believes a topic to have. */
-    synchronized int partitionsKnownFor(String application, String topic) {
-        return Objects.requireNonNull(byApplication.get(application))
-                .partitionsFor(topic)
-                .size();
+    synchronized void pause() {
+        isFlowing = false;
+        producer().flush();
     }
 
     public synchronized int ticks() {
         return tick;
     }
 
-    private synchronized void tick() {
-        if (!isRunning) {
-            return;
+    private synchronized void flow() {
+        if (isFlowing && tick < FLOWING_TICKS) {
+            sendTick();
         }
-        String key = "k" + (tick % 2 == 0 ? tick % ROUND / 2 : tick);
-        sent.add(send(new Event("a", key, "a" + tick, time())));
-        if (shape.merges()) {
-            sent.add(send(new Event("b", "other-" + key, "b" + tick, time())));
-        } else if (shape.logic().joinsStreams()) {
-            send(new Event("b", key, "b" + tick, time()));
-        } else if (shape.logic().readsTable()) {
-            send(row(tick + rowsAhead()));
-        }
-        tick++;
     }
 
-    private Event row(int number) {
-        return new Event("b", "k" + number, "row-k" + number, time() - 1);
+    /** Sends the records of some ticks at once. */
+    synchronized void burst(int ticks) throws InterruptedException {
+        if (shape.logic().readsTable()) {
+            sendRowsFor(tick + ticks);
+            producer().flush();
+            // Lets the rows arrive first.
+            Thread.sleep(3_000);
+        }
+        for (int i = 0; i < ticks; i++) {
+            sendTick();
+        }
+        producer().flush();
+    }
+
+    /** Sends all remaining records at once. They span at least four minutes. */
+    public synchronized void finish() throws InterruptedException {
+        burst(ALL_TICKS - tick);
+    }
+
+    private void sendTick() {
+        String key = keyAt(tick);
+        String padding = shape.has(Trait.LARGE_RECORDS) && LARGE_TICKS.contains(tick) ? " ".repeat(2 << 20) : "";
+        sendEvent("a", shape.has(Trait.MISSING_KEYS) && tick % 5 == 4 ? null : key, padding);
+        if (shape.merges()) {
+            sendEvent("b", "other-" + key, padding);
+        } else if (shape.logic().joinsStreams()) {
+            var unused = send("b", key, "b" + tick, time());
+        } else if (shape.logic() == Logic.CHANGING_TABLE_JOIN && tick >= ROUND && tick % 2 == 0) {
+            // Half a round lies between a new row and the records of its key, so that they do not race.
+            sendRow(keyAt(tick + ROUND / 2), "row-at-" + tick);
+        }
+        sendRowsFor(++tick);
+    }
+
+    private static String keyAt(int tick) {
+        return "k" + (tick % 2 == 0 ? tick % ROUND / 2 : tick);
+    }
+
+    private void sendEvent(String input, @Nullable String key, String padding) {
+        String value = input + tick;
+        sent.add(new Sent(key, value, send(input, key, value + padding, time()), table.getOrDefault(key, "")));
+    }
+
+    /** A row is written long before a record needs it, so that the results do not depend on a race. */
+    private void sendRowsFor(int lastTick) {
+        int ahead = shape.logic() == Logic.GLOBAL_JOIN ? ROUND : 150;
+        while (shape.logic().readsTable() && table.size() < lastTick + ahead) {
+            sendRow("k" + table.size(), "row-k" + table.size());
+        }
+    }
+
+    private void sendRow(String key, String row) {
+        table.put(key, row);
+        var unused = send("b", key, row, time() - 1);
     }
 
     private long time() {
         return start + tick * TICK.toMillis();
     }
 
-    private Event send(Event event) {
-        byApplication.forEach((id, producer) -> {
-            var unused = producer.send(new ProducerRecord<>(
-                    ShapeTopology.topic(id, event.input), null, event.time, event.key, event.value));
+    private Future<RecordMetadata> send(String input, @Nullable String key, String value, long time) {
+        String topic = ShapeTopology.topic(application, input);
+        Integer partition = key != null && shape.has(Trait.WINDOWED_KEYS)
+                ? RecordFormats.partitionOfWindowed(
+                        key, producer().partitionsFor(topic).size())
+                : null;
+        byte[] keyBytes = key == null ? null : RecordFormats.keyBytes(shape, key);
+        return producer().send(new ProducerRecord<>(topic, partition, keyBytes, value.getBytes(UTF_8)) {
+            // The constructor rejects -1, which the clients of other languages do send.
+            @Override
+            public Long timestamp() {
+                return shape.has(Trait.NO_TIMESTAMPS) ? -1 : time;
+            }
         });
-        return event;
     }
 
-    /** Computes the right results of all records that were sent, without Kafka Streams. */
-    public synchronized Map<String, String> expected() {
-        Map<String, String> results = new HashMap<>();
-        Map<String, String> latest = new HashMap<>();
-        for (Event each : sent) {
-            long window = each.time - each.time % ShapeTopology.WINDOW.toMillis();
-            switch (shape.logic()) {
-                case COPY -> results.put(each.value, "");
-                case COUNT, COUNT_WITHOUT_CHANGELOG -> results.merge(each.key, "x", String::concat);
-                case PREDECESSOR -> results.put(each.value, latest.getOrDefault(each.key, ""));
-                case WINDOW_COUNT -> results.merge(each.key + "@" + window, "x", String::concat);
-                case TABLE_JOIN, GLOBAL_JOIN -> results.put(each.value, "row-" + each.key);
-                case FOREIGN_KEY_JOIN -> results.put(each.key, each.value + "row-" + each.key);
-                case STREAM_JOIN, REKEYED_STREAM_JOIN -> results.put(each.value, each.value.replace('a', 'b'));
-            }
-            latest.put(each.key, each.value);
+    /** Returns what has been sent, once the broker has stored it. */
+    synchronized List<Event> events() throws ExecutionException, InterruptedException {
+        List<Event> events = new ArrayList<>();
+        for (Sent each : sent) {
+            events.add(new Event(each.key, each.value, each.receipt.get().timestamp(), each.row));
         }
-        return results;
+        return events;
     }
 
     @Override
     public synchronized void close() {
-        isRunning = false;
+        isFlowing = false;
         timer.shutdown();
-        producers.forEach(producer -> producer.close(Duration.ofSeconds(10)));
+        restartProducer();
     }
 }

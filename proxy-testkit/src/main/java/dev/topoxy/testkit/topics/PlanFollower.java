@@ -1,190 +1,397 @@
 package dev.topoxy.testkit.topics;
 
 import static dev.topoxy.testkit.topics.TopicChangePlatform.askAboutGrowth;
-import static dev.topoxy.testkit.topics.TopicChangePlatform.patiently;
-import static dev.topoxy.testkit.topics.TopicChangePlatform.publish;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import dev.topoxy.testkit.harness.CommandResult;
 import dev.topoxy.testkit.harness.Proxy;
-import java.io.IOException;
+import dev.topoxy.testkit.topics.PrintedPlan.Step;
+import java.nio.file.Files;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Optional;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
+import org.apache.kafka.common.TopicPartition;
 
 /**
- * Plays a user who knows an application's code, and otherwise only does what {@code topoxy topic} prints: takes the first
- * open step, and asks again.
+ * Plays the owner of a topic and the teams of its readers. They know their own code, and otherwise only do what
+ * {@code topoxy topic} prints: take the steps that are due, and ask again.
  */
 public final class PlanFollower {
 
-    private static final Pattern SETTING = Pattern.compile("([a-z.]+)=(\\w+)");
-    private static final Pattern STORES = Pattern.compile("stores: \\[([^]]+)]");
-    private static final Pattern PLAN = Pattern.compile("topoxy topic (\\S+) --partitions (\\d+)");
+    private static final Duration POLL = Duration.ofSeconds(8);
+
+    /** Longer than {@code metadata.max.age.ms} and a rebalance. */
+    private static final Duration MAX_WAIT = Duration.ofMinutes(7);
+
+    private static final Pattern REVIEW =
+            Pattern.compile("topology\\.changes\\.groups:\n  \"(?<application>.+)\": (?<value>[a-z-]+)");
+
+    private static final Pattern REVIEW_IN_TEXT =
+            Pattern.compile("Give it `(?<value>[a-z-]+)` in `topology\\.changes\\.groups`");
+
+    /** The exit code of {@code check-copy} if it has no answer. */
+    private static final int CANNOT_TELL = 1;
+
+    /** A busy topic gets this many records before its readers find the new partitions. */
+    static final int FIRST_RECORDS = 8;
 
     /** Runs a line in a shell. */
     public interface Shell {
         void paste(String line) throws Exception;
     }
 
-    private final Proxy proxy;
-    private final Shell shell;
-    private final ShapeApp app;
-    private final Feed feed;
-    private final List<String> confirmed = new ArrayList<>();
-
-    /** The steps that were taken, but that Topoxy cannot see, or has not seen yet. */
-    private final Set<String> taken = new HashSet<>();
-
-    private final List<String> kinds = new ArrayList<>();
-    private boolean areProducersStopped;
-
-    public PlanFollower(Proxy proxy, Shell shell, ShapeApp app, Feed feed) {
-        this.proxy = proxy;
-        this.shell = shell;
-        this.app = app;
-        this.feed = feed;
+    /** A choice that the steps leave to the user. */
+    public enum Habit {
+        /** Confirms the waivers that are true at once. Other users only do so when the plan would end. */
+        CONFIRMS_WAIVERS,
+        /** Does not restart a classic application so that it finds new partitions sooner. */
+        WAITS_FOR_METADATA,
+        /** Has a producer that does not find new partitions unless a step restarts it. */
+        KEEPS_OLD_PRODUCER
     }
 
-    public void confirm(String condition) {
-        confirmed.add(app.id + ":" + condition);
+    private enum Progress {
+        STEP_TAKEN,
+        WAITING,
+        DONE
     }
 
-    /** Returns the kinds of the steps that were taken, in their order. */
-    public List<String> kinds() {
-        return kinds;
-    }
+    /** Ends the plan before its last step. */
+    private static final class Stop extends Exception {
+        private static final long serialVersionUID = 1;
 
-    /** Follows the steps until all are done, and Topoxy exits with 0. */
-    public void follow(String topic, int partitions) {
-        patiently("all steps for " + topic)
-                .atMost(Duration.ofMinutes(15))
-                .pollInterval(Duration.ofSeconds(12))
-                .untilAsserted(() -> {
-                    assertThat(takeSteps(topic, partitions, ""))
-                            .as("after %s", kinds)
-                            .isEmpty();
-                    CommandResult answer = askAboutGrowth(proxy, topic, partitions, confirmed, "text");
-                    assertThat(answer.exitCode()).as(answer.output()).isZero();
-                });
-    }
+        final Ending.Kind kind;
 
-    /** Takes steps up to one of the kind {@code end}. Returns the step for which the user must wait, if any. */
-    private Optional<JsonNode> takeSteps(String topic, int partitions, String end) throws Exception {
-        while (true) {
-            CommandResult answer = askAboutGrowth(proxy, topic, partitions, confirmed, "json");
-            assertThat(answer.json().at("/change/obstacles")).isEmpty();
-            Optional<JsonNode> next = answer.json()
-                    .at("/change/steps")
-                    .valueStream()
-                    .takeWhile(step -> !step.path("kind").asText().equals(end))
-                    .filter(step -> !step.path("status").asText().equals("done") && !taken.contains(key(topic, step)))
-                    .findFirst();
-            if (next.isEmpty() || !take(topic, next.get(), end)) {
-                return next;
-            }
-            System.out.println(app.id + " has taken the step " + next.get());
-            kinds.add(next.get().path("kind").asText());
+        Stop(Ending.Kind kind, String where) {
+            super(where);
+            this.kind = kind;
         }
     }
 
-    private static String key(String topic, JsonNode step) {
-        return topic + step.path("kind") + step.path("text") + step.path("code");
+    private final TopicChangePlatform platform;
+    private final Proxy proxy;
+    private final PrintedCommands commands;
+    private final Feed feed;
+    private final Map<String, Team> teams = new HashMap<>();
+    private final Set<Habit> habits;
+    private Shell kafkaTools;
+
+    /** The confirmations for each topic that grows. A merged input has a plan of its own. */
+    private final Map<String, Set<String>> confirmed = new LinkedHashMap<>();
+
+    /** What has been done already, although Topoxy may not have seen it yet. */
+    private final Set<String> done = new HashSet<>();
+
+    /** The end offsets up to which a team is catching up, by step. */
+    private final Map<String, Map<TopicPartition, Long>> goals = new HashMap<>();
+
+    private final List<String> taken = new ArrayList<>();
+    private final StringBuilder transcript = new StringBuilder();
+    private boolean areProducersStopped;
+    private boolean hasAddedPartitions;
+
+    public PlanFollower(
+            TopicChangePlatform platform, Proxy proxy, Feed feed, List<? extends Team> readers, Set<Habit> habits) {
+        this.platform = platform;
+        this.proxy = proxy;
+        this.feed = feed;
+        this.habits = habits;
+        commands = new PrintedCommands(platform, proxy);
+        kafkaTools = commands::runKafkaTool;
+        readers.forEach(team -> teams.put(team.id(), team));
+    }
+
+    /** Runs Kafka's commands with its real tools, which is slower. */
+    public PlanFollower pastingInto(Shell shell) {
+        kafkaTools = shell;
+        return this;
+    }
+
+    /** Follows the steps until all are done, also those of merged inputs, or until the plan ends. */
+    public Ending follow(String topic, int partitions) throws Exception {
+        Ending.Kind kind = Ending.Kind.COMPLETE;
+        String where = "";
+        try {
+            complete(topic, partitions);
+            for (String merged : List.copyOf(confirmed.keySet())) {
+                if (!merged.equals(topic)) {
+                    complete(merged, partitions);
+                }
+            }
+        } catch (Stop stop) {
+            kind = hasAddedPartitions ? Ending.Kind.BROKEN : stop.kind;
+            where = String.valueOf(stop.getMessage());
+            transcript.append(askAboutGrowth(proxy, topic, partitions, List.copyOf(confirmedFor(topic)), "text")
+                    .output());
+        }
+        return new Ending(kind, hasAddedPartitions, where, List.copyOf(taken), transcript.toString());
+    }
+
+    private void complete(String topic, int partitions) throws Exception {
+        Instant lastStep = Instant.now();
+        while (true) {
+            PrintedPlan plan = ask(topic, partitions);
+            Progress progress = advance(plan, Integer.MAX_VALUE);
+            if (progress == Progress.DONE) {
+                return;
+            } else if (progress == Progress.STEP_TAKEN) {
+                lastStep = Instant.now();
+            } else if (Instant.now().isAfter(lastStep.plus(MAX_WAIT))) {
+                throw new Stop(
+                        Ending.Kind.BROKEN, "endless " + plan.openSteps().get(0).name());
+            } else {
+                Thread.sleep(POLL.toMillis());
+            }
+        }
+    }
+
+    private Set<String> confirmedFor(String topic) {
+        return confirmed.computeIfAbsent(topic, first -> new LinkedHashSet<>());
+    }
+
+    private PrintedPlan ask(String topic, int partitions) {
+        return PrintedPlan.of(
+                topic, partitions, askAboutGrowth(proxy, topic, partitions, List.copyOf(confirmedFor(topic)), "json"));
+    }
+
+    /** Takes the due steps whose number is below {@code end}. */
+    private Progress advance(PrintedPlan plan, int end) throws Exception {
+        if (habits.contains(Habit.CONFIRMS_WAIVERS) && confirmWaivers(plan)) {
+            return Progress.STEP_TAKEN;
+        }
+        try {
+            if (plan.hasObstacles()) {
+                throw new Stop(Ending.Kind.REFUSED, "obstacle");
+            }
+            List<Step> open = plan.openSteps().stream()
+                    .filter(step -> step.number() < end)
+                    .toList();
+            Progress progress = open.isEmpty() ? Progress.DONE : Progress.WAITING;
+            for (Step step : open) {
+                if (step.isDue() && take(plan, step)) {
+                    taken.add(step.name());
+                    transcript.append(step.json()).append('\n');
+                    progress = Progress.STEP_TAKEN;
+                }
+            }
+            return progress;
+        } catch (Stop stop) {
+            if (stop.kind == Ending.Kind.REFUSED && confirmWaivers(plan)) {
+                return Progress.STEP_TAKEN;
+            }
+            throw stop;
+        }
+    }
+
+    /** Returns whether a waiver was true, and not confirmed yet. */
+    private boolean confirmWaivers(PrintedPlan plan) throws Exception {
+        boolean isAnyNew = false;
+        for (PrintedPlan.Condition each : plan.waivers()) {
+            if (team(each.application()).holds(each.name(), each.statement())
+                    && confirmedFor(plan.topic()).add(each.application() + ":" + each.name())) {
+                taken.add(each.name());
+                isAnyNew = true;
+            }
+        }
+        return isAnyNew;
+    }
+
+    private Team team(String application) {
+        return Objects.requireNonNull(teams.get(application), application);
     }
 
     /** Returns false if the user can only wait for the step. */
-    private boolean take(String topic, JsonNode step, String end) throws Exception {
-        String text = step.path("text").asText();
-        String code = step.path("code").valueStream().map(JsonNode::asText).collect(Collectors.joining(" "));
-        String command = step.path("command").asText();
-        switch (step.path("kind").asText()) {
-            case "describe" -> {
-                if (command.isEmpty() || !taken.add(app.topology().describe().toString())) {
-                    return false;
-                }
-                publish(proxy, app);
-                return true;
-            }
-            case "confirm" -> check(step.path("condition").asText(), text, code);
-            case "create_topic" -> shell.paste(command);
-            case "add_partitions" -> {
-                shell.paste(command);
-                if (!areProducersStopped) {
-                    feed.restartProducerOf(List.of(app.id));
-                }
-            }
-            // The proxies of the test allow all its applications from the start, so that no reload disturbs the others.
-            case "allow_deployment" -> assertThat(code).contains("topology.changes.groups:", app.id + "\": allow");
-            case "deploy" -> {
-                if (code.isEmpty()) {
-                    return false;
-                }
-                deploy(text, code);
-            }
-            case "prepare_merged_input" -> {
-                Matcher plan = PLAN.matcher(command);
-                assertThat(plan.matches()).as(command).isTrue();
-                if (end.isEmpty()
-                        && takeSteps(plan.group(1), Integer.parseInt(plan.group(2)), "add_partitions")
-                                .isPresent()) {
-                    return false;
-                }
-            }
-            case "stop_producers" -> {
-                feed.pause();
-                areProducersStopped = true;
-            }
-            case "start_producers" -> {
-                feed.restartProducerOf(List.of(app.id));
-                feed.resume();
-            }
-            default -> {
+    private boolean take(PrintedPlan plan, Step step) throws Exception {
+        if (step.hasFailed()) {
+            throw new Stop(Ending.Kind.REFUSED, step.name());
+        }
+        return switch (step.name()) {
+            case "find_users" -> false;
+            case "describe" -> !step.command().isEmpty() && publish(step);
+            case "check_records" -> step.application().isEmpty() ? checkProducers(plan, step) : check(plan, step);
+            case "check_state", "check_order", "reset_policy", "fix_sizes", "check_skipped" ->
+                step.needsConfirmation() && check(plan, step);
+            case "create_topic", "restore_reset_policy" -> once(plan, step, () -> kafkaTools.paste(step.command()));
+            case "allow_deployment" -> once(plan, step, () -> allowDeployment(step.code()));
+            case "deploy" -> !step.code().isEmpty() && once(plan, step, () -> deploy(step));
+            case "restore_review" ->
+                once(plan, step, () -> platform.reviewOf(proxy).remove(step.application()));
+            case "stop_producers" -> once(plan, step, this::stopProducers);
+            case "catch_up" -> catchUp(plan, step);
+            case "prepare_merged_input" -> prepareMergedInput(plan, step);
+            case "add_partitions" -> once(plan, step, () -> addPartitions(plan, step));
+            case "find_partitions" -> findPartitions(plan, step);
+            case "restart" -> once(plan, step, () -> restart(step));
+            case "start_producers" -> once(plan, step, this::startProducers);
+            case "check_preparation" -> hasAddedPartitions && confirm(plan, step);
+            default -> throw new AssertionError("unknown step " + step.json());
+        };
+    }
+
+    private interface Action {
+        void run() throws Exception;
+    }
+
+    /** Does what a step says unless that has been done, and confirms it as soon as Topoxy asks for that. */
+    private boolean once(PrintedPlan plan, Step step, Action action) throws Exception {
+        boolean isNew = done.add(step.identity());
+        if (isNew) {
+            action.run();
+        }
+        return confirm(plan, step) || isNew;
+    }
+
+    private boolean confirm(PrintedPlan plan, Step step) {
+        return step.needsConfirmation() && confirmedFor(plan.topic()).add(step.confirmation());
+    }
+
+    /** Confirms a condition. If it does not hold yet, the step's command or code must make it true. */
+    private boolean check(PrintedPlan plan, Step step) throws Exception {
+        Team team = team(step.application());
+        String statement = plan.statementOf(step);
+        if (step.command().startsWith("topoxy ")) {
+            int exitCode = runAndRecord(step);
+            if (exitCode == CANNOT_TELL) {
+                // The topic has too few records so far.
                 return false;
+            } else if (exitCode != 0) {
+                throw new Stop(Ending.Kind.REFUSED, step.name());
             }
+        } else if (!step.command().isEmpty()) {
+            kafkaTools.paste(step.command());
         }
-        taken.add(key(topic, step));
-        return true;
+        if (!step.code().isEmpty() && !team.holds(step.condition(), statement)) {
+            team.edit(step.code());
+            rollOut(step);
+        }
+        if (!team.holds(step.condition(), statement)) {
+            throw new Stop(Ending.Kind.REFUSED, step.name());
+        }
+        return confirm(plan, step);
     }
 
-    /** Confirms a condition. If it does not hold yet, the step's code must make it true first. */
-    private void check(String condition, String text, String code) throws IOException {
-        if (!Conditions.holds(app, condition, text)) {
-            deploy(text, code);
-            assertThat(Conditions.holds(app, condition, text)).as(text).isTrue();
+    private boolean checkProducers(PrintedPlan plan, Step step) throws Stop {
+        assertThat(step.confirmation()).endsWith(":keyed_producers");
+        if (!feed.keepsKeysTogether()) {
+            throw new Stop(Ending.Kind.REFUSED, step.name());
         }
-        confirm(condition);
+        return confirm(plan, step);
     }
 
-    private static List<String> storesOf(ShapeApp app) {
-        return STORES.matcher(app.topology().describe().toString())
-                .results()
-                .map(list -> list.group(1))
-                .sorted()
-                .toList();
+    /** Runs a command of Topoxy, and returns its exit code. */
+    private int runAndRecord(Step step) throws Exception {
+        CommandResult result = run(step);
+        transcript.append("$ %s%n%s%n".formatted(step.command(), result.output()));
+        return result.exitCode();
     }
 
-    private void deploy(String text, String code) throws IOException {
-        app.stop();
-        Matcher setting = SETTING.matcher(code);
-        if (setting.matches()) {
-            app.settings.put(setting.group(1), setting.group(2));
-        } else {
-            List<String> stores = storesOf(app);
-            app.edits.add(code);
-            assertThat(storesOf(app)).as("the stores after %s", code).isEqualTo(stores);
+    private CommandResult run(Step step) throws Exception {
+        return commands.runTopoxy(step.command(), team(step.application()).writeDescription());
+    }
+
+    private boolean publish(Step step) throws Exception {
+        String topology = Files.readString(team(step.application()).writeDescription());
+        return !done.contains(topology) && run(step).output().contains("It is shown") && done.add(topology);
+    }
+
+    private void allowDeployment(List<String> yaml) throws Exception {
+        Matcher setting = REVIEW.matcher(String.join("\n", yaml));
+        assertThat(setting.matches()).as("%s", yaml).isTrue();
+        platform.reviewOf(proxy).set(setting.group("application"), setting.group("value"));
+    }
+
+    private void deploy(Step step) throws Exception {
+        team(step.application()).edit(step.code());
+        if (runAndRecord(step) != 0) {
+            throw new Stop(Ending.Kind.BROKEN, "check-topology");
         }
-        app.start();
-        patiently("the new version of " + app.id).until(app::isRunning);
-        if (text.contains("publish the new topology")) {
-            taken.add(app.topology().describe().toString());
-            publish(proxy, app);
+        rollOut(step);
+    }
+
+    private void rollOut(Step step) throws Exception {
+        Matcher review = REVIEW_IN_TEXT.matcher(step.text());
+        if (review.find()) {
+            platform.reviewOf(proxy).set(step.application(), review.group("value"));
         }
+        restart(step);
+        if (step.text().contains("publish")) {
+            Team team = team(step.application());
+            TopicChangePlatform.publish(proxy, team);
+            done.add(Files.readString(team.writeDescription()));
+        }
+    }
+
+    private void restart(Step step) throws Stop {
+        if (!team(step.application()).restart()) {
+            throw new Stop(Ending.Kind.BROKEN, "the start in " + step.name());
+        }
+    }
+
+    private void stopProducers() {
+        feed.pause();
+        areProducersStopped = true;
+    }
+
+    private void startProducers() {
+        feed.restartProducer();
+        feed.resume();
+    }
+
+    /** If Topoxy cannot see the lag, the team waits until it has committed the records that the topic has now. */
+    private boolean catchUp(PrintedPlan plan, Step step) throws Exception {
+        Team team = team(step.application());
+        team.resume();
+        if (!step.needsConfirmation()) {
+            return false;
+        }
+        goals.putIfAbsent(plan.topic() + step.identity(), platform.endOffsets(plan.topic()));
+        Map<TopicPartition, Long> committed = team.committedOffsets(platform.admin);
+        return goals.getOrDefault(plan.topic() + step.identity(), Map.of()).entrySet().stream()
+                        .allMatch(end -> committed.getOrDefault(end.getKey(), 0L) >= end.getValue())
+                && confirm(plan, step);
+    }
+
+    private boolean prepareMergedInput(PrintedPlan plan, Step step) throws Exception {
+        List<String> words = commands.words(step.command());
+        assertThat(words).startsWith("topoxy", "topic").endsWith("--partitions", "" + plan.partitions());
+        Progress progress;
+        do {
+            progress = advance(ask(words.get(2), plan.partitions()), step.number());
+        } while (progress == Progress.STEP_TAKEN);
+        return progress == Progress.DONE && confirm(plan, step);
+    }
+
+    private void addPartitions(PrintedPlan plan, Step step) throws Exception {
+        kafkaTools.paste(step.command());
+        hasAddedPartitions = true;
+        if (!step.confirmation().isEmpty()) {
+            confirmedFor(plan.topic()).add(step.confirmation());
+        }
+        if (!areProducersStopped && !habits.contains(Habit.KEEPS_OLD_PRODUCER)) {
+            feed.restartProducer();
+            feed.burst(FIRST_RECORDS);
+        }
+    }
+
+    private boolean findPartitions(PrintedPlan plan, Step step) throws Exception {
+        Team team = team(step.application());
+        team.resume();
+        boolean mayRestart = step.text().toLowerCase(Locale.ROOT).contains("restart");
+        if (mayRestart && !habits.contains(Habit.WAITS_FOR_METADATA) && done.add(step.identity())) {
+            restart(step);
+            return true;
+        }
+        return team.reads(plan.topic(), plan.partitions() - 1) && confirm(plan, step);
     }
 }

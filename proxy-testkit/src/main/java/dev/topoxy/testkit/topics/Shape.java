@@ -1,14 +1,14 @@
 package dev.topoxy.testkit.topics;
 
+import java.util.Collections;
+import java.util.EnumSet;
 import java.util.List;
-import java.util.Random;
+import java.util.Set;
 
 /**
  * The recipe of an application with the inputs {@code a} and {@code b}. The records of {@code a} take a route to the logic,
  * and its results take another to the output.
  *
- * @param isNamed whether the code names its stores and repartition topics
- * @param hasShortGrace whether windows have a grace period of 90 seconds, and not of an hour
  * @param fixedSize the partitions of the topics whose size the application decides
  */
 public record Shape(
@@ -16,8 +16,7 @@ public record Shape(
         Route route,
         Logic logic,
         Route exit,
-        boolean isNamed,
-        boolean hasShortGrace,
+        Set<Trait> traits,
         int sizeOfA,
         int sizeOfB,
         int fixedSize) {
@@ -45,8 +44,16 @@ public record Shape(
         COUNT_WITHOUT_CHANGELOG,
         /** Pairs each record with the one before it, so that any change of their order shows. */
         PREDECESSOR,
+        /** Gives each record the time since the one before it, so that any change of a timestamp shows. */
+        INTERVAL,
+        /** Skips the records whose offset is not above the last one that the task has seen. */
+        REMEMBERED_OFFSET,
         WINDOW_COUNT,
+        /** Emits each session once it has closed. */
+        SUPPRESSED_SESSIONS,
         TABLE_JOIN,
+        /** A join with a table whose rows change between two records of a key. */
+        CHANGING_TABLE_JOIN,
         GLOBAL_JOIN,
         FOREIGN_KEY_JOIN,
         STREAM_JOIN,
@@ -54,59 +61,53 @@ public record Shape(
         REKEYED_STREAM_JOIN;
 
         boolean readsTable() {
-            return this == TABLE_JOIN || this == GLOBAL_JOIN || this == FOREIGN_KEY_JOIN;
+            return this == TABLE_JOIN || this == CHANGING_TABLE_JOIN || this == GLOBAL_JOIN || this == FOREIGN_KEY_JOIN;
         }
 
         boolean joinsStreams() {
             return this == STREAM_JOIN || this == REKEYED_STREAM_JOIN;
         }
+
+        boolean joins() {
+            return readsTable() || joinsStreams();
+        }
+
+        boolean hasWindows() {
+            return this == WINDOW_COUNT || this == SUPPRESSED_SESSIONS || joinsStreams();
+        }
     }
 
-    /** Returns a shape with generated names, long grace periods, and two partitions everywhere. */
+    /** Returns a shape without traits, and with two partitions everywhere. */
     public static Shape of(Source source, Route route, Logic logic) {
-        return new Shape(source, route, logic, Route.DIRECT, false, false, 2, 2, 2);
+        return new Shape(source, route, logic, Route.DIRECT, Set.of(), 2, 2, 2);
     }
 
-    public Shape named() {
-        return new Shape(source, route, logic, exit, true, hasShortGrace, sizeOfA, sizeOfB, fixedSize);
-    }
-
-    public Shape withShortGrace() {
-        return new Shape(source, route, logic, exit, isNamed, true, sizeOfA, sizeOfB, fixedSize);
+    public Shape with(Trait... more) {
+        Set<Trait> all = EnumSet.noneOf(Trait.class);
+        all.addAll(traits);
+        Collections.addAll(all, more);
+        return new Shape(source, route, logic, exit, all, sizeOfA, sizeOfB, fixedSize);
     }
 
     public Shape withExit(Route other) {
-        return new Shape(source, route, logic, other, isNamed, hasShortGrace, sizeOfA, sizeOfB, fixedSize);
+        return new Shape(source, route, logic, other, traits, sizeOfA, sizeOfB, fixedSize);
     }
 
-    /** Returns a shape that runs with the classic protocol. */
-    public static Shape generate(Random random) {
-        Logic logic = random.nextInt(4) == 0 ? Logic.COPY : pick(random, Logic.values());
-        boolean isJoin = logic.readsTable() || logic.joinsStreams();
-        Source source = pick(random, Source.STREAM, Source.STREAM, Source.STREAM, Source.TABLE);
-        if (!isJoin && random.nextInt(3) == 0) {
-            source = pick(random, Source.MERGE, Source.TWO_TOPICS);
-        }
-        Route route = random.nextInt(4) == 0 ? Route.FIXED_REPARTITION : pick(random, Route.values());
-        Route exit = random.nextInt(3) == 0 ? pick(random, Route.values()) : Route.DIRECT;
-        int sizeOfA = 1 + random.nextInt(3);
-        int sizeOfB = random.nextBoolean() ? sizeOfA : 1 + random.nextInt(3);
-        int fixedSize = 1 + random.nextInt(3);
-        if (logic == Logic.TABLE_JOIN || logic == Logic.STREAM_JOIN) {
-            // Kafka only adapts the size of a repartition topic that the code leaves open.
-            sizeOfB = switch (route) {
-                case DIRECT -> sizeOfA;
-                case FIXED_REPARTITION, OWN_TOPIC -> fixedSize;
-                case NEW_KEY, REPARTITION -> sizeOfB;
-            };
-        }
+    /** Returns this shape with the same number of partitions everywhere. */
+    public Shape withSize(int size) {
+        return new Shape(source, route, logic, exit, traits, size, size, size);
+    }
+
+    public boolean has(Trait trait) {
+        return traits.contains(trait);
+    }
+
+    /** Returns the shape of the application that {@link Trait#WINDOWS_DOWNSTREAM} adds. */
+    Shape downstream() {
+        Set<Trait> shared = EnumSet.of(Trait.SHORT_GRACE, Trait.RESERIALIZED_KEYS, Trait.WINDOWED_KEYS);
+        shared.retainAll(traits);
         return new Shape(
-                source, route, logic, exit, random.nextBoolean(), random.nextBoolean(), sizeOfA, sizeOfB, fixedSize);
-    }
-
-    @SafeVarargs
-    private static <T> T pick(Random random, T... choices) {
-        return choices[random.nextInt(choices.length)];
+                Source.STREAM, Route.DIRECT, Logic.WINDOW_COUNT, Route.DIRECT, shared, sizeOfA, sizeOfA, sizeOfA);
     }
 
     boolean merges() {
@@ -114,19 +115,16 @@ public record Shape(
     }
 
     List<String> inputs() {
-        return merges() || logic.readsTable() || logic.joinsStreams() ? List.of("a", "b") : List.of("a");
+        return merges() || logic.joins() ? List.of("a", "b") : List.of("a");
     }
 
     int sizeOf(String input) {
         return input.equals("a") ? sizeOfA : sizeOfB;
     }
 
-    /** Returns whether a window drops the records that are minutes late. */
-    boolean dropsLateRecords() {
-        return hasShortGrace && (logic == Logic.WINDOW_COUNT || logic.joinsStreams());
-    }
-
-    boolean dependsOnOrder() {
-        return dropsLateRecords() || logic == Logic.PREDECESSOR || logic == Logic.FOREIGN_KEY_JOIN;
+    @Override
+    public String toString() {
+        return "%s, %s, %s, %s, %s, sizes %d %d %d"
+                .formatted(source, route, logic, exit, traits, sizeOfA, sizeOfB, fixedSize);
     }
 }

@@ -1,229 +1,216 @@
 package dev.topoxy.testkit.topics;
 
-import static dev.topoxy.testkit.topics.TopicChangePlatform.askAboutGrowth;
 import static dev.topoxy.testkit.topics.TopicChangePlatform.askAboutProtocol;
 import static dev.topoxy.testkit.topics.TopicChangePlatform.happensWithin;
-import static dev.topoxy.testkit.topics.TopicChangePlatform.patiently;
 import static dev.topoxy.testkit.topics.TopicChangePlatform.publish;
+import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import dev.topoxy.testkit.harness.CommandResult;
 import dev.topoxy.testkit.harness.Proxy;
+import dev.topoxy.testkit.topics.Change.Twist;
+import dev.topoxy.testkit.topics.PlanFollower.Habit;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
+import java.util.EnumSet;
 import java.util.List;
-import java.util.Map;
-import java.util.Random;
-import java.util.stream.Stream;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 
 /**
- * Runs several applications of one shape beside a twin, on the same records. Asks Topoxy about one change for each, makes
- * that change whatever the answer is, and compares the results with those of the twin, which is left alone.
+ * Runs several applications of one shape beside a twin, on the same records. Each gets one change, by Topoxy's steps. If the
+ * plan ends early, the change is made anyway, to learn whether it was harmless. In the end, all restart an instance with a
+ * backlog, also the twin.
+ *
+ * <p>The twin must have exactly the {@link RightResults}, so to differ from those is to differ from the twin. Unlike the twin's
+ * results, they also apply if the broker sets the timestamps.
  */
 public final class TwinTrial {
 
-    /** Clients find new partitions within {@code metadata.max.age.ms}. */
-    private static final Duration METADATA_AGE = Duration.ofSeconds(315);
+    /** How long the results of a refused change must stay wrong, without any change, to count as wrong. */
+    private static final Duration SHORT_PATIENCE = Duration.ofSeconds(30);
 
-    /** With the streams protocol, they find them within a few heartbeats. */
-    private static final Duration HEARTBEATS = Duration.ofSeconds(40);
+    private static final int BACKLOG_TICKS = 150;
 
-    /** The ticks before the question. Topoxy needs two commits to know a rate. */
-    private static final int WARM_UP = 75;
-
-    /** What else is true of an application when it changes. */
-    public enum Twist {
-        NONE,
-        BACKLOG,
-        STARTS_AT_LATEST,
-        /** The producer keeps running, so it finds the new partitions late. */
-        OLD_PRODUCER
-    }
-
-    /** More partitions for an input, or with 0 of them a switch from the classic to the streams protocol. */
-    public record Change(String protocol, String input, int added, Twist twist) {
-
-        public static final Change SWITCH = new Change("classic", "a", 0, Twist.NONE);
-
-        /**
-         * Returns five changes. Those that wait for new metadata take twice as long as the others, so a trial has either
-         * mostly those, or none.
-         */
-        public static List<Change> generate(Shape shape, Random random) {
-            boolean mayWait = random.nextInt(3) == 0;
-            List<Change> changes = new ArrayList<>();
-            changes.add(mayWait ? growth(shape, "streams", Twist.OLD_PRODUCER, random) : SWITCH);
-            List<Twist> twists = mayWait
-                    ? List.of(Twist.NONE, Twist.BACKLOG, Twist.STARTS_AT_LATEST, Twist.OLD_PRODUCER)
-                    : List.of(Twist.NONE, Twist.BACKLOG, Twist.STARTS_AT_LATEST);
-            while (changes.size() < 5) {
-                Twist twist = changes.size() < 3 ? Twist.NONE : twists.get(random.nextInt(twists.size()));
-                changes.add(growth(shape, mayWait ? "classic" : "streams", twist, random));
-            }
-            return changes;
-        }
-
-        boolean waitsForMetadata() {
-            return added > 0 && (protocol.equals("classic") || twist == Twist.OLD_PRODUCER);
-        }
-
-        private static Change growth(Shape shape, String protocol, Twist twist, Random random) {
-            String input = shape.inputs().get(random.nextInt(shape.inputs().size()));
-            boolean needsOldRows =
-                    twist == Twist.STARTS_AT_LATEST && shape.logic().readsTable();
-            return new Change(protocol, input, 1 + random.nextInt(3), needsOldRows ? Twist.BACKLOG : twist);
-        }
-    }
-
-    /** What has come of one change. {@code differences} counts the results that are not those of the twin. */
+    /**
+     * What has come of one change.
+     *
+     * @param differences the results that are not those of the twin
+     * @param failure why an application has died, or empty
+     * @param restored the records that were restored into RocksDB, beyond those of the twin
+     */
     public record Outcome(
-            String application, Shape shape, Change change, CommandResult answer, long differences, String failure) {
+            String application,
+            Shape shape,
+            Change change,
+            Ending ending,
+            List<String> differences,
+            String failure,
+            long restored) {
+
         public boolean isHarmless() {
-            return differences == 0 && failure.isEmpty();
+            return differences.isEmpty() && failure.isEmpty() && restored == 0;
         }
 
         @Override
         public String toString() {
-            return "%s: exit code %d, %d differences, %s, %s %s"
-                    .formatted(application, answer.exitCode(), differences, change, shape, failure);
+            return "%s (%s; %s): %s; %d differences, %d restored %s"
+                    .formatted(application, shape, change, ending, differences.size(), restored, failure);
         }
     }
 
     private final TopicChangePlatform platform;
     private final Proxy gateway;
+    private final String name;
     private final Shape shape;
-    private final ShapeApp twin;
-    private final Map<ShapeApp, Change> changes = new LinkedHashMap<>();
 
-    public TwinTrial(TopicChangePlatform platform, Proxy gateway, String name, Shape shape, List<Change> planned) {
+    public TwinTrial(TopicChangePlatform platform, Proxy gateway, String name, Shape shape) {
         this.platform = platform;
         this.gateway = gateway;
+        this.name = name;
         this.shape = shape;
-        twin = new ShapeApp(name + ".twin", shape, "classic", List.of(platform.cluster.bootstrap()));
-        for (Change change : planned) {
-            var app = new ShapeApp(name + "." + changes.size(), shape, change.protocol, List.of(gateway.bootstrap()));
-            if (change.twist == Twist.STARTS_AT_LATEST) {
-                app.settings.put("auto.offset.reset", "latest");
-            }
-            changes.put(app, change);
-        }
     }
 
-    /** Plays the changes. Leaves out the applications that Kafka does not run even before their change. */
-    public List<Outcome> play() throws Exception {
-        List<ShapeApp> all =
-                Stream.concat(Stream.of(twin), changes.keySet().stream()).toList();
-        all.forEach(platform::createTopicsOf);
-        try (Feed feed = new Feed(shape, platform.cluster.bootstrap(), ids(all.stream()))) {
-            all.forEach(ShapeApp::start);
-            patiently("the start of " + shape).until(() -> all.stream().allMatch(TwinTrial::hasStarted));
-            changes.keySet().removeIf(app -> app.failure().isPresent());
-            warmUp(feed);
-            Map<ShapeApp, CommandResult> answers = new LinkedHashMap<>();
-            for (ShapeApp app : changes.keySet()) {
-                answers.put(app, askAndChange(app, feed));
+    /** Plays the changes side by side. Leaves out the applications that Kafka does not run even before their change. */
+    public List<Outcome> play(List<Change> changes) throws Exception {
+        ExecutorService threads = Executors.newCachedThreadPool();
+        try {
+            Future<Long> restoredByTwin = threads.submit(this::playTwin);
+            List<Future<Optional<Outcome>>> runs = new ArrayList<>();
+            for (Change change : changes) {
+                String id = name + "." + runs.size();
+                runs.add(threads.submit(() -> play(id, change, restoredByTwin)));
             }
-            boolean waitsForMetadata = changes.values().stream().anyMatch(Change::waitsForMetadata);
-            happensWithin(
-                    waitsForMetadata ? METADATA_AGE : HEARTBEATS,
-                    () -> changes.entrySet().stream()
-                            .allMatch(each -> hasSettled(each.getKey(), each.getValue(), feed)));
-            all.forEach(ShapeApp::resume);
-            awaitTicks(feed, Feed.ROUND + 6);
-            feed.pause();
-            return compare(feed, answers);
+            List<Outcome> outcomes = new ArrayList<>();
+            for (Future<Optional<Outcome>> run : runs) {
+                run.get().ifPresent(outcomes::add);
+            }
+            return outcomes;
         } finally {
-            all.forEach(ShapeApp::close);
+            threads.shutdownNow();
         }
     }
 
-    private static List<String> ids(Stream<ShapeApp> apps) {
-        return apps.map(app -> app.id).toList();
-    }
-
-    private static boolean hasStarted(ShapeApp app) {
-        return app.isRunning() || app.failure().isPresent();
-    }
-
-    private void warmUp(Feed feed) throws Exception {
-        for (ShapeApp app : changes.keySet()) {
-            if (app.isClassic()) {
-                publish(gateway, app);
-            }
+    /** Returns the records that a plain restart restores. */
+    private long playTwin() throws Exception {
+        String id = name + ".twin";
+        try (Pipeline twin = new Pipeline(platform, id, shape, "classic", List.of(platform.cluster.bootstrap()))) {
+            assertThat(twin.start())
+                    .as("%s (%s) runs: %s", id, shape, twin.failure())
+                    .isTrue();
+            List<String> differences = twin.restartWithBacklog(Pipeline.PATIENCE);
+            assertThat(twin.failure()).as("the failure of %s (%s)", id, shape).isEmpty();
+            assertThat(differences)
+                    .as("the wrong results of %s (%s)", id, shape)
+                    .isEmpty();
+            return twin.app.restoredRecords();
         }
-        feed.resume();
-        awaitTicks(feed, 5);
-        changes.forEach((app, change) -> {
-            if (change.twist == Twist.BACKLOG) {
-                app.pause();
+    }
+
+    private Optional<Outcome> play(String id, Change change, Future<Long> restoredByTwin) throws Exception {
+        try (Pipeline pipeline = new Pipeline(platform, id, shape, change.protocol(), List.of(gateway.bootstrap()))) {
+            ShapeApp app = pipeline.app;
+            setResetPolicy(app, change.twist());
+            if (!pipeline.start()) {
+                assertThat(app.failure())
+                        .as("why %s (%s) does not run", id, shape)
+                        .isPresent();
+                return Optional.empty();
             }
-        });
-        awaitTicks(feed, WARM_UP);
+            pipeline.awaitKnownTo(gateway);
+            Ending ending = change.equals(Change.SWITCH) ? switchProtocol(pipeline) : grow(pipeline, change);
+            List<String> differences =
+                    pipeline.restartWithBacklog(ending.hadExitCode0() ? Pipeline.PATIENCE : SHORT_PATIENCE);
+            String failure = pipeline.failure().map(Throwable::toString).orElse("");
+            long restored = Math.max(0, app.restoredRecords() - restoredByTwin.get());
+            return Optional.of(new Outcome(id, shape, change, ending, differences, failure, restored));
+        }
     }
 
-    private static void awaitTicks(Feed feed, int more) {
-        int last = feed.ticks() + more;
-        patiently("the feed").until(() -> feed.ticks() >= last);
+    private static void setResetPolicy(ShapeApp app, Twist twist) {
+        switch (twist) {
+            case LATEST_IN_SETTINGS -> app.settings.put("auto.offset.reset", "latest");
+            case LATEST_WITH_PREFIX -> app.settings.put("main.consumer.auto.offset.reset", "latest");
+            case LATEST_IN_CODE -> app.setLatestInCode();
+            default -> {}
+        }
     }
 
-    private CommandResult askAndChange(ShapeApp app, Feed feed) throws Exception {
-        Change change = changes.getOrDefault(app, Change.SWITCH);
-        if (change.equals(Change.SWITCH)) {
-            CommandResult answer = askAboutProtocol(gateway, app.id);
+    private Ending switchProtocol(Pipeline pipeline) throws Exception {
+        pipeline.feed.resume();
+        publish(gateway, pipeline.app);
+        CommandResult answer = askAboutProtocol(gateway, pipeline.app.id());
+        pipeline.app.settings.put("group.protocol", "streams");
+        pipeline.app.restart();
+        boolean passes = answer.exitCode() == 0;
+        return passes
+                ? new Ending(Ending.Kind.COMPLETE, true, "", List.of(), answer.output())
+                : new Ending(Ending.Kind.REFUSED, false, "check-protocol", List.of(), answer.output());
+    }
+
+    private Ending grow(Pipeline pipeline, Change change) throws Exception {
+        String topic = pipeline.app.topic(change.input());
+        if (change.twist() == Twist.BACKLOG) {
+            pipeline.app.pause();
+            Thread.sleep(1_000);
+            pipeline.feed.burst(BACKLOG_TICKS);
+        } else if (change.sizeBefore(shape) != shape.sizeOf(change.input())) {
+            resizeCarelessly(pipeline, topic, change.sizeBefore(shape));
+        }
+        pipeline.feed.resume();
+        Ending ending = new PlanFollower(platform, gateway, pipeline.feed, pipeline.apps(), habitsFor(change))
+                .follow(topic, change.sizeAfter(shape));
+        if (!ending.hadExitCode0() && pipeline.failure().isEmpty()) {
+            growAnyway(pipeline, topic, change.sizeAfter(shape));
+        }
+        return ending;
+    }
+
+    private static Set<Habit> habitsFor(Change change) {
+        Set<Habit> habits = EnumSet.noneOf(Habit.class);
+        if (change.confirmsWaivers()) {
+            habits.add(Habit.CONFIRMS_WAIVERS);
+        }
+        if (change.twist() == Twist.OLD_PRODUCER) {
+            habits.add(Habit.KEEPS_OLD_PRODUCER);
+        }
+        return habits;
+    }
+
+    /** No record is processed in the wrong task, so the state can still be saved. A death at this point does not count. */
+    private void resizeCarelessly(Pipeline pipeline, String topic, int partitions) throws Exception {
+        ShapeApp app = pipeline.app;
+        if (app.isClassic()) {
+            publish(gateway, app);
+        }
+        app.stop();
+        pipeline.feed.restartProducer();
+        if (partitions > shape.sizeOfA()) {
+            platform.growTopic(topic, partitions);
+        } else {
+            platform.recreateInput(shape, topic, partitions);
+        }
+        app.start();
+        if (!app.awaitRunning()) {
+            happensWithin(Duration.ofMinutes(1), app::isDead);
             app.stop();
-            app.settings.put("group.protocol", "streams");
-            app.start();
-            return answer;
+            app.forgetFailure();
         }
-        String topic = app.topic(change.input);
-        List<String> confirmed = new ArrayList<>();
-        for (JsonNode conditions : askAboutGrowth(gateway, topic, target(change), List.of(), "json")
-                .json()
-                .findValues("conditions")) {
-            conditions.forEach(each -> {
-                if (Conditions.holds(
-                        app, each.path("name").asText(), each.path("statement").asText())) {
-                    confirmed.add(app.id + ":" + each.path("name").asText());
-                }
-            });
-        }
-        CommandResult answer = askAboutGrowth(gateway, topic, target(change), confirmed, "text");
-        platform.growTopic(topic, target(change));
-        if (change.twist != Twist.OLD_PRODUCER) {
-            feed.restartProducerOf(List.of(app.id));
-        }
-        return answer;
     }
 
-    private int target(Change change) {
-        return shape.sizeOf(change.input) + change.added;
-    }
-
-    /** Returns whether the application and its producer have found the new partitions, or never will. */
-    private boolean hasSettled(ShapeApp app, Change change, Feed feed) {
-        String topic = app.topic(change.input);
-        boolean isGlobal = shape.logic() == Shape.Logic.GLOBAL_JOIN && change.input.equals("b");
-        return app.failure().isPresent()
-                || (feed.partitionsKnownFor(app.id, topic) == target(change)
-                        && (isGlobal || app.reads(topic, target(change) - 1)));
-    }
-
-    private List<Outcome> compare(Feed feed, Map<ShapeApp, CommandResult> answers) {
-        Map<String, String> right = feed.expected();
-        patiently("the twin of " + shape).until(() -> twin.differencesTo(right), differences -> differences == 0);
-        happensWithin(
-                Duration.ofSeconds(30),
-                () -> changes.keySet().stream()
-                        .allMatch(app -> app.failure().isPresent() || app.differencesTo(twin.results()) == 0));
-        List<Outcome> outcomes = new ArrayList<>();
-        answers.forEach((app, answer) -> outcomes.add(new Outcome(
-                app.id,
-                shape,
-                changes.getOrDefault(app, Change.SWITCH),
-                answer,
-                app.differencesTo(twin.results()),
-                app.failure().map(Throwable::toString).orElse(""))));
-        return outcomes;
+    private void growAnyway(Pipeline pipeline, String topic, int partitions) throws Exception {
+        ShapeApp app = pipeline.app;
+        platform.growTopic(topic, partitions);
+        pipeline.feed.restartProducer();
+        pipeline.feed.burst(PlanFollower.FIRST_RECORDS);
+        pipeline.feed.resume();
+        app.start();
+        happensWithin(Feed.TICK.multipliedBy(Feed.ROUND), () -> app.failure().isPresent());
+        if (app.isClassic() && app.failure().isEmpty()) {
+            // Saves the wait for metadata.max.age.ms.
+            app.restart();
+        }
     }
 }
