@@ -134,8 +134,8 @@ final class InputTasks {
     }
 
     /**
-     * Returns the size of the input for which Kafka Streams has created the tasks' internal topics. If the input has changed
-     * since, and the tasks read other topics too, that is only known if a proxy has seen the change.
+     * Returns the size of the input for which Kafka Streams has created the tasks' internal topics, if these show it. They
+     * have the size of the largest topic that the tasks read. So for a smaller one, they do not show where its keys lay.
      */
     OptionalInt sizeOfState() {
         int others = otherSources().stream().mapToInt(this::sizeOf).max().orElse(0);
@@ -146,8 +146,12 @@ final class InputTasks {
                 .filter(size -> size > 0)
                 .findFirst()
                 .orElse(Math.max(size(), others));
-        IntStream earlier = otherSources().isEmpty() ? IntStream.of(tasks) : user.reading().formerPartitions().stream();
-        return IntStream.concat(IntStream.of(size()), earlier)
+        if (otherSources().isEmpty()) {
+            return OptionalInt.of(tasks);
+        }
+        int earlier = user.reading().formerPartitions().orElse(size());
+        boolean holdsKeys = reader.statefulSources().contains(source);
+        return (holdsKeys ? IntStream.of(earlier).filter(size -> size == tasks) : IntStream.of(size(), earlier))
                 .filter(size -> Math.max(size, others) == tasks)
                 .findFirst();
     }

@@ -4,6 +4,7 @@ import dev.topoxy.monitor.model.application.Application;
 import dev.topoxy.monitor.model.offset.GroupOffsets;
 import dev.topoxy.monitor.model.topic.BrokerTopic;
 import dev.topoxy.monitor.observe.traffic.TopicUse;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -63,10 +64,9 @@ public record Reading(
                 .filter(each -> each.partition() < ends.size())
                 .flatMap(each -> each.end().map(end -> Math.max(0, ends.get(each.partition()) - end)).stream())
                 .reduce(0L, Long::sum);
-        OptionalInt former = application
-                .topicUse()
-                .size(topic)
-                .filter(size -> size.partitions() == ends.size())
+        Optional<TopicUse.Size> size = application.topicUse().size(topic);
+        OptionalInt former = size
+                .filter(seen -> seen.partitions() == ends.size())
                 .flatMap(TopicUse.Size::lastChange)
                 .filter(change -> !change.isRecreation())
                 .stream()
@@ -76,7 +76,7 @@ public record Reading(
                 backlog(offsets),
                 offsets.lag().stream().map(lag -> lag + arrived).findAny(),
                 arrived > 0,
-                readsAll(offsets, ends),
+                readsAll(offsets, ends, size.flatMap(TopicUse.Size::lastChange)),
                 former,
                 skipped(application, topic, former, ends.size())));
     }
@@ -97,12 +97,18 @@ public record Reading(
         return keepsUp ? OptionalLong.of(0) : offsets.lag();
     }
 
-    /** A group gets all new partitions in one rebalance, so the last one stands for all of them. */
-    private static Optional<Boolean> readsAll(GroupOffsets offsets, List<Long> ends) {
+    /**
+     * A group gets all new partitions in one rebalance, so the last one stands for all of them. A fetch from before the
+     * topic's last change was for a topic that has been deleted since.
+     */
+    static Optional<Boolean> readsAll(GroupOffsets offsets, List<Long> ends, Optional<TopicUse.Change> change) {
+        Instant changed = change.map(TopicUse.Change::seen).orElse(Instant.MIN);
         int last = ends.size() - 1;
         boolean readsLast = offsets.partitions().stream()
-                .anyMatch(each -> each.partition() == last
-                        && (each.fetchedAt().isPresent() || each.commit().isPresent()));
+                .filter(each -> each.partition() == last)
+                .anyMatch(each -> each.fetchedAt()
+                        .map(fetched -> !fetched.isBefore(changed))
+                        .orElse(each.commit().isPresent()));
         boolean wouldShow = !offsets.incomplete() && (ends.get(last) > 0 || !offsets.runsElsewhere());
         return Optional.of(readsLast).filter(reads -> reads || wouldShow);
     }

@@ -286,13 +286,23 @@ class GrowthPlanTest extends AbstractGrowthTest {
     }
 
     @Test
-    void the_copy_of_a_merged_input_has_the_size_of_that_input_or_is_not_offered() {
+    void the_copy_of_a_merged_input_is_only_offered_if_the_state_shows_where_its_keys_lay() {
         Consumer<StreamsBuilder> merging = builder -> count(in(builder).merge(builder.stream("other")));
         protocols = List.of(GroupType.CLASSIC);
-        sizes.put("in", 2);
-        assertThat(command(merging, CREATE_TOPIC)).contains("--partitions 2 ");
+        assertThat(command(merging, CREATE_TOPIC)).contains("--partitions 4 ");
 
-        sizes.put("in", 6);
+        for (int size : List.of(2, 6)) {
+            sizes.put("in", size);
+            assertNoWay(merging, "how many partitions");
+        }
+
+        reading = Optional.of(
+                new Reading(backlog, backlog, false, Optional.empty(), OptionalInt.of(4), OptionalLong.empty()));
+        assertThat(command(merging, CREATE_TOPIC)).contains("--partitions 4 ");
+
+        sizes.put("in", 4);
+        reading = Optional.of(
+                new Reading(backlog, backlog, false, Optional.empty(), OptionalInt.of(2), OptionalLong.empty()));
         assertNoWay(merging, "how many partitions");
     }
 

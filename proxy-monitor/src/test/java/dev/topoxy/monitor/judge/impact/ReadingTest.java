@@ -2,12 +2,16 @@ package dev.topoxy.monitor.judge.impact;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.topoxy.monitor.model.offset.GroupOffsets;
 import dev.topoxy.monitor.model.offset.PartitionOffsets;
 import dev.topoxy.monitor.model.offset.PartitionOffsets.Backlog;
 import dev.topoxy.monitor.model.offset.PartitionState;
+import dev.topoxy.monitor.observe.traffic.TopicUse.Change;
 import dev.topoxy.monitor.testkit.Offsets;
 import dev.topoxy.monitor.testkit.PartitionBuilder;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalDouble;
 import org.apache.kafka.common.TopicPartition;
@@ -30,6 +34,19 @@ class ReadingTest {
                 .build();
 
         assertThat(Reading.backlog(Offsets.group(offsets))).hasValue(backlog);
+    }
+
+    @Test
+    void a_fetch_from_a_deleted_topic_does_not_show_that_the_new_one_is_read() {
+        Instant fetched = Instant.parse("2030-01-01T00:00:00Z");
+        GroupOffsets offsets =
+                Offsets.group(partition.fetchedAt(Optional.of(fetched)).build());
+        List<Long> ends = List.of(5L);
+
+        assertThat(Reading.readsAll(offsets, ends, Optional.of(new Change(2, true, fetched.plusSeconds(1)))))
+                .contains(false);
+        assertThat(Reading.readsAll(offsets, ends, Optional.of(new Change(2, true, fetched.minusSeconds(1)))))
+                .contains(true);
     }
 
     @Test
