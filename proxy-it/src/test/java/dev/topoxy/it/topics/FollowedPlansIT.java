@@ -119,7 +119,7 @@ class FollowedPlansIT {
                     pipeline,
                     new Case("review", COUNTS, "allow_deployment", "deploy", "restore_review"));
 
-            assertThat(platform.reviewOf(gateway).valueFor("plan.review")).isEqualTo("reject");
+            assertThat(platform.reviews().get(0).valueFor("plan.review")).isEqualTo("reject");
         }
     }
 

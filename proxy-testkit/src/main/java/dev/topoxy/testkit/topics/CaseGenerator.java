@@ -43,13 +43,19 @@ public final class CaseGenerator {
             String input = shape.inputs().get(random.nextInt(shape.inputs().size()));
             Twist twist = changes.isEmpty() ? Twist.NONE : pick(Twist.values());
             if (fits(shape, input, twist)) {
-                changes.add(new Change(pick("classic", "streams"), input, size(), twist, random.nextBoolean()));
+                String protocol = random.nextInt(2) == 0 || stallsWithStreamsProtocol(shape) ? "classic" : "streams";
+                changes.add(new Change(protocol, input, size(), twist, random.nextBoolean()));
             }
         }
         if (random.nextInt(3) == 0) {
             changes.add(Change.SWITCH);
         }
         return changes;
+    }
+
+    /** The tasks that only one of the merged inputs has a partition for wait for the other input forever. */
+    private static boolean stallsWithStreamsProtocol(Shape shape) {
+        return shape.merges() && shape.sizeOfA() != shape.sizeOfB() && !shape.has(Trait.NO_IDLING);
     }
 
     private Shape topology() {

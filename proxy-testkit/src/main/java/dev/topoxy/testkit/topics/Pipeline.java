@@ -45,12 +45,11 @@ public final class Pipeline implements AutoCloseable {
         if (!apps.stream().allMatch(ShapeApp::awaitRunning)) {
             return false;
         }
-        if (app.startsAtLatest()) {
-            // The consumer looks up the ends after it has got its partitions.
-            Thread.sleep(5_000);
-        }
         feed.burst(Feed.ROUND);
-        if (app.shape.logic() != Logic.SUPPRESSED_SESSIONS) {
+        if (app.shape.logic() == Logic.SUPPRESSED_SESSIONS) {
+            // No session closes yet, so no result shows that the records have arrived.
+            Thread.sleep(10_000);
+        } else {
             patiently("the first results of " + app.id())
                     .pollInterval(Feed.TICK)
                     .untilAsserted(() -> assertThat(differences()).isEmpty());

@@ -43,6 +43,8 @@ public final class PlanFollower {
     /** The exit code of {@code check-copy} if it has no answer. */
     private static final int CANNOT_TELL = 1;
 
+    private static final int MAX_UNCLEAR_CHECKS = 8;
+
     /** A busy topic gets this many records before its readers find the new partitions. */
     static final int FIRST_RECORDS = 8;
 
@@ -98,6 +100,7 @@ public final class PlanFollower {
 
     private final List<String> taken = new ArrayList<>();
     private final StringBuilder transcript = new StringBuilder();
+    private int unclearChecks;
     private boolean areProducersStopped;
     private boolean hasAddedPartitions;
 
@@ -225,8 +228,7 @@ public final class PlanFollower {
             case "create_topic", "restore_reset_policy" -> once(plan, step, () -> kafkaTools.paste(step.command()));
             case "allow_deployment" -> once(plan, step, () -> allowDeployment(step.code()));
             case "deploy" -> !step.code().isEmpty() && once(plan, step, () -> deploy(step));
-            case "restore_review" ->
-                once(plan, step, () -> platform.reviewOf(proxy).remove(step.application()));
+            case "restore_review" -> once(plan, step, () -> restoreReview(step.application()));
             case "stop_producers" -> once(plan, step, this::stopProducers);
             case "catch_up" -> catchUp(plan, step);
             case "prepare_merged_input" -> prepareMergedInput(plan, step);
@@ -262,8 +264,8 @@ public final class PlanFollower {
         String statement = plan.statementOf(step);
         if (step.command().startsWith("topoxy ")) {
             int exitCode = runAndRecord(step);
-            if (exitCode == CANNOT_TELL) {
-                // The topic has too few records so far.
+            if (exitCode == CANNOT_TELL && unclearChecks++ < MAX_UNCLEAR_CHECKS) {
+                // The topic may have too few records so far.
                 return false;
             } else if (exitCode != 0) {
                 throw new Stop(Ending.Kind.REFUSED, step.name());
@@ -308,7 +310,19 @@ public final class PlanFollower {
     private void allowDeployment(List<String> yaml) throws Exception {
         Matcher setting = REVIEW.matcher(String.join("\n", yaml));
         assertThat(setting.matches()).as("%s", yaml).isTrue();
-        platform.reviewOf(proxy).set(setting.group("application"), setting.group("value"));
+        setReview(setting.group("application"), setting.group("value"));
+    }
+
+    private void setReview(String application, String value) throws Exception {
+        for (ReviewOverrides each : platform.reviews()) {
+            each.set(application, value);
+        }
+    }
+
+    private void restoreReview(String application) throws Exception {
+        for (ReviewOverrides each : platform.reviews()) {
+            each.remove(application);
+        }
     }
 
     private void deploy(Step step) throws Exception {
@@ -322,7 +336,7 @@ public final class PlanFollower {
     private void rollOut(Step step) throws Exception {
         Matcher review = REVIEW_IN_TEXT.matcher(step.text());
         if (review.find()) {
-            platform.reviewOf(proxy).set(step.application(), review.group("value"));
+            setReview(step.application(), review.group("value"));
         }
         restart(step);
         if (step.text().contains("publish")) {

@@ -42,6 +42,9 @@ public final class ReviewOverrides {
     }
 
     void set(String application, String value) throws IOException {
+        if (valueFor(application).equals(value)) {
+            return;
+        }
         synchronized (this) {
             byApplication.put(application, value);
             write();

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Computes the results of a {@link ShapeTopology} without Kafka Streams. */
 final class RightResults {
@@ -32,7 +33,7 @@ final class RightResults {
                 case INTERVAL -> results.put(value, previous == null ? "" : "" + (each.time() - previous.time()));
                 case WINDOW_COUNT -> results.merge(key + "@" + window, "x", String::concat);
                 case SUPPRESSED_SESSIONS -> {
-                    if (ShapeTopology.closesInTime(value)) {
+                    if (startsSession(each, previous) && ShapeTopology.closesInTime(value)) {
                         results.put(value, "");
                     }
                 }
@@ -42,6 +43,10 @@ final class RightResults {
             }
         }
         return results;
+    }
+
+    private static boolean startsSession(Event event, @Nullable Event previous) {
+        return previous == null || event.time() - previous.time() > ShapeTopology.WINDOW.toMillis();
     }
 
     /** Describes the results that are wrong, missing or surplus. */

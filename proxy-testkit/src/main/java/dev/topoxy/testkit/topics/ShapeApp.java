@@ -148,6 +148,8 @@ public final class ShapeApp implements Team, AutoCloseable {
         instance.streams()
                 .close(CloseOptions.groupMembershipOperation(CloseOptions.GroupMembershipOperation.LEAVE_GROUP)
                         .withTimeout(Duration.ofMinutes(1)));
+        // An instance that is dying ignores the call, and keeps its state directory locked until it has ended.
+        happensWithin(Duration.ofMinutes(2), () -> instance.streams().state().hasCompletedShutdown());
     }
 
     @Override
@@ -176,6 +178,7 @@ public final class ShapeApp implements Team, AutoCloseable {
 
     @Override
     public void resume() {
+        start();
         instances.forEach(instance -> instance.streams().resume());
     }
 
@@ -191,11 +194,6 @@ public final class ShapeApp implements Team, AutoCloseable {
     private boolean isRunning() {
         return instances.stream().allMatch(instance -> instance.streams().state() == KafkaStreams.State.RUNNING)
                 && assigned().findAny().isPresent();
-    }
-
-    /** Returns whether all instances have stopped by themselves. */
-    boolean isDead() {
-        return instances.stream().allMatch(instance -> instance.streams().state() == KafkaStreams.State.ERROR);
     }
 
     @Override

@@ -25,7 +25,7 @@ public interface Team {
     /** Stops all instances, and starts them again. Returns whether they run. */
     boolean restart();
 
-    /** Removes what keeps the group from processing records. */
+    /** Lets the group process records, if it is stopped or paused. */
     void resume();
 
     boolean reads(String topic, int partition) throws ExecutionException, InterruptedException;

@@ -24,9 +24,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
 import java.util.concurrent.Callable;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.NewPartitions;
@@ -47,7 +46,7 @@ public final class TopicChangePlatform extends TestEnvironment {
             .withJvmArgs(ChildJvm.shortLived("-Xmx1g", "-Xss512k"));
 
     private final Path directory;
-    private final Map<Proxy, ReviewOverrides> reviews = new ConcurrentHashMap<>();
+    private final List<ReviewOverrides> reviews = new CopyOnWriteArrayList<>();
 
     public TopicChangePlatform(Path directory) {
         super(KafkaCluster.start(BROKER));
@@ -65,7 +64,9 @@ public final class TopicChangePlatform extends TestEnvironment {
         String name = "growth-" + mode.name().toLowerCase(Locale.ROOT) + "-" + builder.adminPort();
         Path config = directory.resolve(name + ".yaml");
         Proxy proxy = builder.start(config, Workspace.target("logs").resolve(name + ".log"));
-        reviews.put(proxy, new ReviewOverrides(proxy, config));
+        if (mode != Mode.VIEWER) {
+            reviews.add(new ReviewOverrides(proxy, config));
+        }
         return proxy;
     }
 
@@ -74,8 +75,9 @@ public final class TopicChangePlatform extends TestEnvironment {
         return start(Mode.GATEWAY, "kafka", ALLOW_SAFE);
     }
 
-    public ReviewOverrides reviewOf(Proxy proxy) {
-        return Objects.requireNonNull(reviews.get(proxy));
+    /** Returns one for each proxy that applications connect to. */
+    public List<ReviewOverrides> reviews() {
+        return reviews;
     }
 
     /** Runs a command about the cluster. */
@@ -109,11 +111,13 @@ public final class TopicChangePlatform extends TestEnvironment {
                         .contains(group));
     }
 
+    /** Waits for an answer that is based on the running members, which Topoxy sees within seconds. */
     static CommandResult askAboutProtocol(Proxy proxy, String application) {
         return patiently("an answer about " + application)
                 .until(
                         () -> ask(proxy, "check-protocol", application),
-                        answer -> answer.output().contains(application + ": "));
+                        answer -> answer.output().contains(application + ": ")
+                                && !answer.output().replaceAll("\\s+", " ").contains("No member is known to run"));
     }
 
     static void publish(Proxy proxy, Team team) throws IOException {

@@ -9,6 +9,8 @@ import dev.topoxy.testkit.harness.CommandResult;
 import dev.topoxy.testkit.harness.Proxy;
 import dev.topoxy.testkit.topics.Change.Twist;
 import dev.topoxy.testkit.topics.PlanFollower.Habit;
+import dev.topoxy.testkit.topics.Shape.Logic;
+import dev.topoxy.testkit.topics.Shape.Route;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -112,13 +114,13 @@ public final class TwinTrial {
     private Optional<Outcome> play(String id, Change change, Future<Long> restoredByTwin) throws Exception {
         try (Pipeline pipeline = new Pipeline(platform, id, shape, change.protocol(), List.of(gateway.bootstrap()))) {
             ShapeApp app = pipeline.app;
-            setResetPolicy(app, change.twist());
             if (!pipeline.start()) {
                 assertThat(app.failure())
                         .as("why %s (%s) does not run", id, shape)
                         .isPresent();
                 return Optional.empty();
             }
+            setResetPolicy(app, change.twist());
             pipeline.awaitKnownTo(gateway);
             Ending ending = change.equals(Change.SWITCH) ? switchProtocol(pipeline) : grow(pipeline, change);
             List<String> differences =
@@ -129,12 +131,16 @@ public final class TwinTrial {
         }
     }
 
+    /** The application has committed offsets by now, so the policy only applies to new partitions. */
     private static void setResetPolicy(ShapeApp app, Twist twist) {
         switch (twist) {
             case LATEST_IN_SETTINGS -> app.settings.put("auto.offset.reset", "latest");
             case LATEST_WITH_PREFIX -> app.settings.put("main.consumer.auto.offset.reset", "latest");
             case LATEST_IN_CODE -> app.setLatestInCode();
             default -> {}
+        }
+        if (app.startsAtLatest()) {
+            app.restart();
         }
     }
 
@@ -179,7 +185,10 @@ public final class TwinTrial {
         return habits;
     }
 
-    /** No record is processed in the wrong task, so the state can still be saved. A death at this point does not count. */
+    /**
+     * Changes the size of an input without any steps. An application that dies of that, or would process records in the wrong
+     * tasks, stays stopped, so that its state can still be saved. A death at this point does not count.
+     */
     private void resizeCarelessly(Pipeline pipeline, String topic, int partitions) throws Exception {
         ShapeApp app = pipeline.app;
         if (app.isClassic()) {
@@ -193,8 +202,8 @@ public final class TwinTrial {
             platform.recreateInput(shape, topic, partitions);
         }
         app.start();
-        if (!app.awaitRunning()) {
-            happensWithin(Duration.ofMinutes(1), app::isDead);
+        boolean mixesUpKeys = shape.merges() && shape.route() == Route.DIRECT && shape.logic() != Logic.COPY;
+        if (!app.awaitRunning() || mixesUpKeys) {
             app.stop();
             app.forgetFailure();
         }
