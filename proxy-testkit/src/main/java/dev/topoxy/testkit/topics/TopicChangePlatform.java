@@ -27,6 +27,7 @@ import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.NewPartitions;
 import org.apache.kafka.clients.admin.NewTopic;
@@ -111,13 +112,17 @@ public final class TopicChangePlatform extends TestEnvironment {
                         .contains(group));
     }
 
-    /** Waits for an answer that is based on the running members, which Topoxy sees within seconds. */
+    /** A proxy that has just started, or has just met the application, cannot tell yet. For some topologies, it never can. */
     static CommandResult askAboutProtocol(Proxy proxy, String application) {
-        return patiently("an answer about " + application)
-                .until(
-                        () -> ask(proxy, "check-protocol", application),
-                        answer -> answer.output().contains(application + ": ")
-                                && !answer.output().replaceAll("\\s+", " ").contains("No member is known to run"));
+        Callable<CommandResult> question = () -> ask(proxy, "check-protocol", application);
+        Predicate<CommandResult> isAnswer = answer -> answer.output().contains(application + ": ");
+        ConditionFactory waiting = patiently("an answer about " + application);
+        try {
+            return waiting.atMost(Duration.ofMinutes(2))
+                    .until(question, isAnswer.and(answer -> answer.exitCode() != 1));
+        } catch (ConditionTimeoutException cannotTell) {
+            return waiting.until(question, isAnswer);
+        }
     }
 
     static void publish(Proxy proxy, Team team) throws IOException {
