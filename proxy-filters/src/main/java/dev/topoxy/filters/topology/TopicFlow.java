@@ -49,8 +49,6 @@ public record TopicFlow(List<Subtopology> subtopologies, List<String> globalTopi
      * The topics and local state stores of one subtopology.
      *
      * @param statefulSources the source topics whose records reach a processor with a state store
-     * @param plainStreams the source topics of which generated names show that {@code StreamsBuilder.stream} reads them
-     *     alone
      * @param joins the groups of source topics of which generated names show that the DSL joins them
      * @param mayBeJoined the source topics that an operator with any name may join, also with themselves
      */
@@ -58,7 +56,6 @@ public record TopicFlow(List<Subtopology> subtopologies, List<String> globalTopi
             String id,
             List<String> sources,
             List<String> statefulSources,
-            List<String> plainStreams,
             List<String> sinks,
             List<String> stores,
             List<List<String>> joins,
@@ -105,7 +102,6 @@ public record TopicFlow(List<Subtopology> subtopologies, List<String> globalTopi
                             return new Subtopology(
                                     each.id(),
                                     sources,
-                                    List.of(),
                                     List.of(),
                                     sinks.getOrDefault(each.id(), List.of()),
                                     stores.getOrDefault(each.id(), List.of()),
@@ -174,18 +170,11 @@ public record TopicFlow(List<Subtopology> subtopologies, List<String> globalTopi
                     id,
                     sources,
                     names(reach(stateful, predecessors), Nodes::sourceTopics),
-                    names(nodes.stream().filter(Nodes::isPlainStream).toList(), Nodes::sourceTopics),
                     names(nodes, node -> TopologyNames.sinkTopicOf(node).stream()),
                     names(stateful, this::stores),
                     hasCogroup ? List.of() : joins(stateful, sources.size()),
                     names(reach(hasCogroup ? stateful : sharingStores(stateful), predecessors), Nodes::sourceTopics),
                     hasCogroup);
-        }
-
-        private static boolean isPlainStream(Node node) {
-            return node.name().startsWith("KSTREAM-SOURCE-")
-                    && TopologyNames.sourceTopicsOf(node).size() == 1
-                    && node.successors().stream().noneMatch(next -> next.startsWith("KTABLE-SOURCE-"));
         }
 
         /** Each side of a join has a store that two processors use: one fills it, and the other looks into it. */

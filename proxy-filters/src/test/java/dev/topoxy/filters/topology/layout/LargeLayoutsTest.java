@@ -74,8 +74,7 @@ class LargeLayoutsTest {
     }
 
     private static TopicFlow.Subtopology flow(String id, List<String> sources, List<String> sinks) {
-        return new TopicFlow.Subtopology(
-                id, sources, List.of(), List.of(), sinks, List.of(), List.of(), List.of(), false);
+        return new TopicFlow.Subtopology(id, sources, List.of(), sinks, List.of(), List.of(), List.of(), false);
     }
 
     private static Subtopology subtopology(List<String> inputs, List<String> repartitionSources, String... sinks) {
