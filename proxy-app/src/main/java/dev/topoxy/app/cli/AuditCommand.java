@@ -82,7 +82,7 @@ final class AuditCommand extends Command {
         Set<Risk.Kind> ignored = ignored(options);
         Set<String> wanted = list(options, APPLICATIONS);
         Set<String> windowed = list(options, WINDOWED);
-        ClusterConfig cluster = BrokerOptions.cluster(options, environment);
+        ClusterConfig cluster = BrokerOptions.cluster(options, environment, this::warn);
         Optional<String> login =
                 Optional.ofNullable(options.getOptionValue(CommandLineSetting.COMMAND_CONFIG.option()));
         MutedLog log = new MutedLog(environment);

@@ -3,12 +3,15 @@ package dev.topoxy.app.cli;
 import dev.topoxy.app.config.CommandLineSetting;
 import dev.topoxy.app.config.ConfigLoader;
 import dev.topoxy.app.config.InvalidConfigException;
+import dev.topoxy.app.config.ProxyConfig;
 import dev.topoxy.app.config.cluster.ClusterConfig;
 import dev.topoxy.app.json.JsonRecords;
 import dev.topoxy.monitor.share.fleet.Mode;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 import org.apache.commons.cli.CommandLine;
 import org.apache.commons.cli.Options;
 
@@ -33,8 +36,11 @@ final class BrokerOptions {
     /**
      * Builds the cluster's configuration from the options. It uses the mode {@code viewer} with discovery enabled,
      * because that mode also relays no clients and queries the brokers with Topoxy's own login.
+     *
+     * @param warnings gets the warnings about the user's {@code --command-config}
      */
-    static ClusterConfig cluster(CommandLine options, Map<String, String> environment) throws CommandException {
+    static ClusterConfig cluster(CommandLine options, Map<String, String> environment, Consumer<String> warnings)
+            throws CommandException {
         Map<CommandLineSetting, String> settings = new RunOptions(options).settings();
         settings.remove(CommandLineSetting.COMMAND_CONFIG, NO_FILE);
         if (settings.isEmpty()) {
@@ -47,13 +53,21 @@ final class BrokerOptions {
         // meant for a proxy, cannot make the configuration invalid.
         settings.put(CommandLineSetting.ADMIN_LISTEN, "127.0.0.1:9190");
         try {
-            return new ConfigLoader(RunOptions.home(), environment, true)
-                    .fromOptions(settings)
-                    .clusters()
-                    .get(0);
+            ProxyConfig config = new ConfigLoader(RunOptions.home(), environment, true).fromOptions(settings);
+            Optional.ofNullable(settings.get(CommandLineSetting.COMMAND_CONFIG))
+                    .ifPresent(file -> config.warnings().stream()
+                            .filter(warning -> isAboutReading(Path.of(file), warning))
+                            .forEach(warnings));
+            return config.clusters().get(0);
         } catch (InvalidConfigException e) {
             throw CommandException.usage("the configuration is invalid:\n" + String.join("\n", e.errors()));
         }
+    }
+
+    /** Returns false for the warnings about running a proxy and about its clients, which a command does not have. */
+    private static boolean isAboutReading(Path file, String warning) {
+        return warning.contains(file.getFileName() + ":")
+                && !warning.contains(CommandLineSetting.CLIENT_LOGIN.option());
     }
 
     /**

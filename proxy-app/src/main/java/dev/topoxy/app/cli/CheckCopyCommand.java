@@ -70,7 +70,7 @@ final class CheckCopyCommand extends Command {
         OptionalInt statePartitions =
                 options.hasOption(PARTITIONS) ? OptionalInt.of(positive(options, PARTITIONS)) : OptionalInt.empty();
         int maxRequestSize = positive(options, MAX_REQUEST_SIZE);
-        ClusterConfig cluster = BrokerOptions.cluster(options, environment);
+        ClusterConfig cluster = BrokerOptions.cluster(options, environment, this::warn);
 
         CopyCheck.Result result;
         MutedLog log = new MutedLog(environment);

@@ -4,9 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import dev.topoxy.app.testkit.FreePorts;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -48,5 +52,19 @@ class CheckCopyCommandTest {
 
         assertThat(failure).hasMessageContaining(message);
         assertThat(failure.isUsageError()).isTrue();
+    }
+
+    @Test
+    void a_setting_of_the_file_that_names_other_brokers_causes_a_warning(@TempDir Path directory) throws Exception {
+        Path file = Files.writeString(
+                directory.resolve("client.properties"), "bootstrap.servers=a:9092\nkafka.bootstrap.servers=b:9092");
+        List<String> warnings = new ArrayList<>();
+
+        BrokerOptions.cluster(
+                CommandArguments.parse(BrokerOptions.options(), List.of("--command-config", file.toString())),
+                Map.of(),
+                warnings::add);
+
+        assertThat(warnings).singleElement().asString().contains("kafka.bootstrap.servers");
     }
 }

@@ -47,7 +47,8 @@ import org.apache.kafka.common.security.auth.SecurityProtocol;
  * Reads the connection settings of a Kafka client ({@code bootstrap.servers}, {@code security.protocol}, {@code ssl.*}
  * and {@code sasl.*}) from the file {@code command.config} and from the section {@code upstream}. Vendors often put
  * settings for producers, consumers and schema registries into the same file. Topoxy itself ignores such settings,
- * and their values never appear in messages. But a setting for the security of Kafka's clients is applied or refused.
+ * and their values never appear in messages. But a setting for the brokers or the security of Kafka's clients is
+ * applied, or else named in an error or a warning.
  */
 final class ClientProperties {
 
@@ -59,6 +60,9 @@ final class ClientProperties {
     private static final String SERVERS = "bootstrap.servers";
     private static final String HOSTNAME_CHECK = "ssl.endpoint.identification.algorithm";
     private static final String SECURITY_PROVIDERS = "security.providers";
+
+    /** Begins the settings that make a part of a file apply only to some of Spring's profiles. */
+    private static final String SPRING_PROFILE = "spring.config.activate.";
 
     /** A file that has only these {@code ssl.*} settings gets its keys and CAs from the other settings of upstream. */
     private static final Set<String> WITHOUT_FILES = Set.of(
@@ -93,6 +97,9 @@ final class ClientProperties {
 
     /** The settings that are written in the section, and replace those of the file. */
     private final Map<String, String> ofSection = new HashMap<>();
+
+    /** Whether {@code bootstrap.servers} is set under one of Spring's names. */
+    private boolean hasServersOfSpring;
 
     /**
      * Reads the file and the section. The config providers that the file declares may be among the plugins.
@@ -197,6 +204,7 @@ final class ClientProperties {
 
     private Map<String, Scalar> withKafkasNames(List<Map.Entry<String, Scalar>> written) {
         Map<String, Scalar> all = new LinkedHashMap<>();
+        boolean hasProfiles = written.stream().anyMatch(entry -> entry.getKey().startsWith(SPRING_PROFILE));
         written.stream()
                 .map(entry -> Map.entry(PropertyName.of(entry.getKey()), entry.getValue()))
                 .sorted(Comparator.comparing(entry -> entry.getKey().spelling()))
@@ -208,11 +216,25 @@ final class ClientProperties {
                                     : entry.getValue();
                     Scalar replaced = all.put(key, value);
                     if (replaced != null && isUsed(key) && !replaced.text().equals(value.text())) {
-                        upstream.warn(
-                                value.origin(), key, "replaces the value at " + replaced.origin() + ": remove one");
+                        reportReplaced(key, value, replaced, hasProfiles);
+                    }
+                    if (key.equals(SERVERS)) {
+                        hasServersOfSpring = entry.getKey().spelling() != PropertyName.Spelling.KAFKA;
                     }
                 });
         return all;
+    }
+
+    private void reportReplaced(String key, Scalar value, Scalar replaced, boolean hasProfiles) {
+        if (hasProfiles) {
+            upstream.error(
+                    value.origin(),
+                    key,
+                    "differs from the value at " + replaced.origin() + ", and Topoxy does not know which of Spring's"
+                            + " profiles is active: specify a file with the settings of one profile");
+        } else {
+            upstream.warn(value.origin(), key, "replaces the value at " + replaced.origin() + ": remove one");
+        }
     }
 
     private static Scalar withoutFileScheme(Scalar location) {
@@ -230,9 +252,14 @@ final class ClientProperties {
             if (key.equals(SECURITY_PROVIDERS) && !value.text().isEmpty()) {
                 upstream.error(value.origin(), key, "is not supported: remove it");
             } else if (!isUsed(key)) {
-                PropertyName.securitySettingFor(key, value.text())
-                        .filter(isRelevant)
-                        .ifPresent(read -> reportUnread(key, value, read));
+                Optional<String> readInstead = PropertyName.securitySettingFor(key, value.text());
+                readInstead.filter(isRelevant).ifPresent(read -> reportUnread(key, value, read));
+                if (readInstead.isEmpty() && PropertyName.isAboutSecurity(key, value.text())) {
+                    upstream.warn(
+                            value.origin(),
+                            key,
+                            "is not read by Topoxy: if the brokers need it, use Kafka's ssl.* or sasl.* settings");
+                }
             } else if (isSecuritySetting(key) && isRelevant.test(key) && !isIgnoredByClients(key)) {
                 refusePlaceholder(key);
             }
@@ -339,6 +366,24 @@ final class ClientProperties {
     Optional<BootstrapServers> servers() {
         refusePlaceholder(SERVERS);
         return get(SERVERS, BootstrapServers.TYPE);
+    }
+
+    /**
+     * Reports the settings of the file that name other brokers than those in use.
+     *
+     * @param inUse empty if the brokers are missing or invalid
+     * @param setAt where the cluster's own setting names them, if it does
+     */
+    void checkUnreadServers(List<HostPort> inUse, Optional<Origin> setAt) {
+        var unread = new UnreadServers(upstream, wholeFile);
+        if (setAt.isEmpty() && !hasServers()) {
+            unread.refuseAll();
+        } else if (!inUse.isEmpty()) {
+            unread.compareWith(
+                    inUse,
+                    "the brokers at " + setAt.orElseGet(() -> origin(SERVERS)),
+                    setAt.isEmpty() && hasServersOfSpring);
+        }
     }
 
     Optional<SecurityProtocol> protocol() {

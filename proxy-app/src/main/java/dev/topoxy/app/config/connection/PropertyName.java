@@ -39,6 +39,21 @@ record PropertyName(String inKafka, Spelling spelling) {
     private static final Pattern OF_KAFKA_CLIENT =
             Pattern.compile("|(?!.*registry).*(kafka|consumer|producer|admin|streams).*");
 
+    /** A key with unusual characters is probably a fragment of a broken value, and may contain a secret. */
+    private static final Pattern PRINTABLE = Pattern.compile("[\\w.%\\[\\]-]+");
+
+    /** Matches the {@link #letters} of a key. A list has a number at the end, as in {@code bootstrap-servers[0]}. */
+    private static final Pattern OF_BROKERS =
+            Pattern.compile(".*(bootstrapservers?|metadatabrokerlist|(kafka|binder)brokers)\\d*");
+
+    /** The first group is what comes before the first word about security. */
+    private static final Pattern WITH_SECURITY_WORD =
+            Pattern.compile("(?i)(|.*?[._\\[-])(ssl|tls|sasl|jaas)([._-].*)?");
+
+    /** Settings of librdkafka and of the JVM. */
+    private static final List<String> OTHER_SECURITY =
+            List.of("enable.ssl.certificate.verification", "java.security.auth.login.config");
+
     /** Kafka's settings for security, the longest first. */
     private static final List<String> SECURITY = AdminClientConfig.configNames().stream()
             .filter(ClientProperties::isSecuritySetting)
@@ -74,8 +89,7 @@ record PropertyName(String inKafka, Spelling spelling) {
      */
     static Optional<String> securitySettingFor(String key, String value) {
         String letters = letters(key);
-        // A key with unusual characters is probably a fragment of a broken value, and may contain a secret.
-        if (value.isEmpty() || !key.matches("[\\w.%\\[\\]-]+") || letters.startsWith("configproviders")) {
+        if (value.isEmpty() || !isSetting(key)) {
             return Optional.empty();
         }
         if (letters.equals(SPRING + "jaasenabled") && !value.equalsIgnoreCase("false")) {
@@ -85,6 +99,35 @@ record PropertyName(String inKafka, Spelling spelling) {
             return Optional.of("ssl.truststore.location");
         }
         return SECURITY.stream().filter(name -> endsWith(letters, name)).findFirst();
+    }
+
+    /**
+     * Returns whether a key is about the security of a Kafka client, even if Kafka has no such setting. An example is
+     * Quarkus's {@code kafka.tls-configuration-name}.
+     */
+    static boolean isAboutSecurity(String key, String value) {
+        if (value.isEmpty()
+                || !isSetting(key)
+                || (letters(key).endsWith("enabled") && value.equalsIgnoreCase("false"))) {
+            return false;
+        }
+        Matcher word = WITH_SECURITY_WORD.matcher(key);
+        return OTHER_SECURITY.contains(key)
+                || (word.matches()
+                        && OF_KAFKA_CLIENT.matcher(letters(word.group(1))).matches());
+    }
+
+    /** Returns whether the value of a key is addresses of brokers, for any framework and any kind of client. */
+    static boolean namesBrokers(String key) {
+        return isSetting(key) && OF_BROKERS.matcher(letters(key)).matches();
+    }
+
+    static boolean isOfStreams(String key) {
+        return letters(key).contains("kafkastreams");
+    }
+
+    private static boolean isSetting(String key) {
+        return PRINTABLE.matcher(key).matches() && !letters(key).startsWith("configproviders");
     }
 
     private static boolean endsWith(String letters, String name) {

@@ -124,6 +124,9 @@ public final class UpstreamSection {
             SectionReader cluster, ConfigKey<BootstrapServers> serversKey, Optional<Path> pluginsDirectory) {
         UpstreamSection section = new UpstreamSection(cluster.section(SECTION), pluginsDirectory);
         BootstrapServers servers = section.servers(cluster, serversKey);
+        section.properties.checkUnreadServers(
+                servers.addresses(),
+                cluster.has(serversKey) ? Optional.of(cluster.origin(serversKey)) : Optional.empty());
         return section.read(servers.addresses(), !cluster.has(serversKey), section.protocol(servers));
     }
 

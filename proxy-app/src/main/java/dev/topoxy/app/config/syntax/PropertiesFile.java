@@ -22,12 +22,15 @@ public final class PropertiesFile {
 
     private static final int MAX_BYTES = 1 << 20;
 
+    /** A line, with those that continue it after a backslash. */
+    record Line(int number, String text) {}
+
     private PropertiesFile() {}
 
     /**
      * Returns the keys and values in the order of the file.
      *
-     * @throws IOException with a message for the user
+     * @throws IOException with a message for the user, also if the file has one of the {@link OtherFormats}
      */
     public static List<Map.Entry<String, Scalar>> read(Path file) throws IOException {
         byte[] content;
@@ -39,7 +42,9 @@ public final class PropertiesFile {
         }
         try {
             // Kafka's tools read ISO 8859-1, and Topoxy must get the same password as they do.
-            return parse(file.toString(), UserText.decode(content, StandardCharsets.ISO_8859_1));
+            String text = UserText.decode(content, StandardCharsets.ISO_8859_1);
+            OtherFormats.refuse(file.toString(), lines(text));
+            return parse(file.toString(), text);
         } catch (CharConversionException e) {
             throw new IOException("'" + file + "' " + e.getMessage(), e);
         }
@@ -47,27 +52,37 @@ public final class PropertiesFile {
 
     public static List<Map.Entry<String, Scalar>> parse(String name, String text) throws IOException {
         List<Map.Entry<String, Scalar>> entries = new ArrayList<>();
-        List<String> lines = text.lines().toList();
-        int start = 0;
-        while (start < lines.size()) {
-            int end = start + 1;
-            String first = lines.get(start).stripLeading();
-            boolean isComment = first.startsWith("#") || first.startsWith("!");
-            while (!isComment && end < lines.size() && continues(lines.get(end - 1))) {
-                end++;
-            }
-            Origin origin = new Origin(name, start + 1, 1);
+        for (Line line : lines(text)) {
+            Origin origin = new Origin(name, line.number(), 1);
             Properties one = new Properties();
             try {
-                one.load(new StringReader(String.join("\n", lines.subList(start, end))));
+                one.load(new StringReader(line.text()));
             } catch (IllegalArgumentException e) {
                 throw new IOException(origin + " has a backslash before 'u': write \\\\ for a backslash", e);
             }
             one.forEach((key, value) -> entries.add(Map.entry(
                     key.toString(), new Scalar(origin, value.toString().strip()))));
-            start = end;
         }
         return entries;
+    }
+
+    /** Returns the lines that are neither blank nor comments. */
+    private static List<Line> lines(String text) {
+        List<Line> joined = new ArrayList<>();
+        List<String> lines = text.lines().toList();
+        int start = 0;
+        while (start < lines.size()) {
+            int end = start + 1;
+            String first = lines.get(start).stripLeading();
+            if (!first.isEmpty() && !first.startsWith("#") && !first.startsWith("!")) {
+                while (end < lines.size() && continues(lines.get(end - 1))) {
+                    end++;
+                }
+                joined.add(new Line(start + 1, String.join("\n", lines.subList(start, end))));
+            }
+            start = end;
+        }
+        return joined;
     }
 
     /** Returns whether the line ends with a backslash that is not escaped. */

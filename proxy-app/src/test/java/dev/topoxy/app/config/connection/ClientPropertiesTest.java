@@ -225,6 +225,114 @@ class ClientPropertiesTest {
                 .hasMessageContaining(line.substring(0, line.indexOf('=')));
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"command.config", "client.credentials.file"})
+    void the_yaml_of_an_application_is_refused_instead_of_connecting_without_its_tls(String setting) throws Exception {
+        Path file = Files.writeString(directory.resolve("application.properties"), """
+            spring:
+              kafka:
+                properties:
+                  bootstrap.servers: b:9093
+                security:
+                  protocol: SSL
+            """);
+        String yaml = "clusters: [{bootstrap.servers: 'b:9093', upstream: {%s: '%s'}}]".formatted(setting, file);
+
+        InvalidConfigException invalid = catchThrowableOfType(
+                InvalidConfigException.class, () -> new ConfigLoader(directory, Map.of()).fromText("test", yaml));
+
+        assertThat(invalid.errors()).singleElement().asString().contains(setting, "is YAML", "security.protocol=SSL");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "spring.kafka.streams.bootstrap-servers",
+                "spring.kafka.streams.bootstrap-servers[0]",
+                "spring.kafka.streams.properties[bootstrap.servers]",
+                "spring.cloud.stream.kafka.streams.binder.brokers",
+                "SPRING_KAFKA_STREAMS_BOOTSTRAPSERVERS"
+            })
+    void a_file_of_spring_whose_streams_use_other_brokers_is_refused_until_the_user_chooses(String key)
+            throws Exception {
+        String file = "spring.kafka.bootstrap-servers=a:9092\n" + key + "=b:9092\n";
+
+        assertThatThrownBy(() -> load(file, "own")).hasMessageContainingAll(key, ":1:1", "--bootstrap-servers");
+        assertThat(cluster(file + "bootstrap.servers=b:9092", "own").access().bootstrapServers())
+                .isEqualTo("b:9092");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "kafka.bootstrap.servers",
+                "%prod.kafka.bootstrap.servers",
+                "quarkus.kafka-streams.bootstrap-servers",
+                "mp.messaging.incoming.orders.bootstrap.servers",
+                "spring.kafka.consumer.bootstrap-servers",
+                "spring.cloud.stream.kafka.binder.brokers",
+                "producer.bootstrap.servers",
+                "metadata.broker.list",
+                "KAFKA_BOOTSTRAP_SERVERS"
+            })
+    void brokers_under_a_name_that_is_not_read_are_named_unless_they_are_the_same(String key) throws Exception {
+        assertThat(load(CONFLUENT + key + "=other:9092", "own").warnings())
+                .singleElement()
+                .asString()
+                .contains(":11:1: ", key + ": ", ":1:1");
+        for (String same : List.of(
+                "b:1, SASL_SSL://PKC-1.example.com:9092",
+                "pkc-1.example.com",
+                "${bootstrap.servers}",
+                "\"${bootstrap.servers}\"")) {
+            assertThat(load(CONFLUENT + key + "=" + same, "own").warnings()).isEmpty();
+        }
+        assertThatThrownBy(() -> load(key + "=other:9092", "own")).hasMessageContaining(key + ": is not read");
+    }
+
+    @Test
+    void the_brokers_of_a_file_are_named_if_an_option_replaces_them_with_others() throws Exception {
+        Path file = Files.writeString(directory.resolve("replaced.properties"), CONFLUENT);
+
+        ProxyConfig config = new ConfigLoader(directory, Map.of())
+                .fromOptions(Map.of(
+                        CommandLineSetting.COMMAND_CONFIG,
+                        file.toString(),
+                        CommandLineSetting.BOOTSTRAP_SERVERS,
+                        "other:9092"));
+
+        assertThat(config.clusters().get(0).access().bootstrapServers()).isEqualTo("other:9092");
+        assertThat(config.warnings()).singleElement().asString().contains(":1:1: ", "--bootstrap-servers");
+    }
+
+    @Test
+    void profiles_of_spring_are_refused_if_they_differ_in_how_to_connect() throws Exception {
+        String file = CONFLUENT + "#---\nspring.config.activate.on-profile=dev\n";
+
+        assertThat(load(file + "acks=1", "own").warnings()).isEmpty();
+        assertThatThrownBy(() -> load(file + "bootstrap.servers=dev:9092", "own"))
+                .hasMessageContainingAll("bootstrap.servers", "profile");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "quarkus.kafka-streams.tls-configuration-name",
+                "spring.kafka.jaas.options.password",
+                "spring.cloud.stream.kafka.binder.jaas.login-module",
+                "kafka.sasl.password",
+                "kafka.ssl.enabled",
+                "enable.ssl.certificate.verification",
+                "java.security.auth.login.config"
+            })
+    void a_setting_for_security_that_kafka_does_not_have_is_named(String key) throws Exception {
+        assertThat(load(CONFLUENT + key + "=" + SECRET, "own").warnings())
+                .singleElement()
+                .asString()
+                .contains(key + ": is not read")
+                .doesNotContain(SECRET);
+    }
+
     @Test
     void a_login_class_is_refused_beside_a_user_name_that_would_not_use_it() {
         String file = CONFLUENT.replace("sasl.jaas", "#") + "sasl.username=me\nsasl.password=s3cret\n";
