@@ -4,6 +4,7 @@ import dev.topoxy.core.address.HostPort;
 import dev.topoxy.core.broker.CheckResult;
 import dev.topoxy.core.broker.CheckResult.Failed;
 import dev.topoxy.core.broker.CheckResult.Responded;
+import dev.topoxy.core.broker.ControllerPort;
 import dev.topoxy.core.server.BrokerCheck;
 import dev.topoxy.core.tls.BrokerTlsSettings;
 import dev.topoxy.core.tls.TlsFileException;
@@ -20,8 +21,9 @@ import org.apache.kafka.common.protocol.Errors;
  * What {@code topoxy doctor} makes of the {@link BrokerCheck} of one broker.
  *
  * @param versions the broker's response, if there is one
+ * @param isController whether a KRaft controller has responded instead
  */
-record ConnectionCheck(DoctorFinding finding, Optional<ApiVersionsResponseData> versions) {
+record ConnectionCheck(DoctorFinding finding, Optional<ApiVersionsResponseData> versions, boolean isController) {
 
     /** Covers the lookup, the handshakes and the response together. The relay waits this long for each by default. */
     static final Duration TIMEOUT = Duration.ofSeconds(10);
@@ -80,7 +82,8 @@ record ConnectionCheck(DoctorFinding finding, Optional<ApiVersionsResponseData> 
         }
         return new ConnectionCheck(
                 DoctorFinding.yes(SUBJECT, result.broker() + " responds " + (usesTls ? "with" : "without") + " TLS"),
-                Optional.of(versions));
+                Optional.of(versions),
+                false);
     }
 
     private static ConnectionCheck explain(Failed failure, boolean usesTls) {
@@ -123,10 +126,15 @@ record ConnectionCheck(DoctorFinding finding, Optional<ApiVersionsResponseData> 
                 no(
                         "the certificate of " + broker + " is not from a trusted CA",
                         "set ssl.truststore.location to the CA certificate of the cluster");
+            case PORT_OF_CONTROLLER ->
+                new ConnectionCheck(
+                        DoctorFinding.no(SUBJECT, broker + " is the port of a KRaft controller", ControllerPort.FIX),
+                        Optional.empty(),
+                        true);
         };
     }
 
     private static ConnectionCheck no(String text, String fix) {
-        return new ConnectionCheck(DoctorFinding.no(SUBJECT, text, fix), Optional.empty());
+        return new ConnectionCheck(DoctorFinding.no(SUBJECT, text, fix), Optional.empty(), false);
     }
 }

@@ -68,15 +68,19 @@ final class Doctor {
         }
         List<HostPort> servers = cluster.upstream().bootstrapServers();
         List<ConnectionCheck> checks = ConnectionCheck.of(servers, access.tls());
-        ConnectionCheck best = checks.stream()
-                .filter(check -> check.versions().isPresent())
+        // A broker that is down does no harm among the bootstrap servers, but a client that picks a controller fails.
+        ConnectionCheck decisive = checks.stream()
+                .filter(ConnectionCheck::isController)
                 .findFirst()
+                .or(() -> checks.stream()
+                        .filter(check -> check.versions().isPresent())
+                        .findFirst())
                 .orElse(checks.get(0));
-        findings.add(best.finding());
-        if (best.versions().isPresent()) {
-            var features = new FeatureChecks(cluster, best.versions().get());
+        findings.add(decisive.finding());
+        if (decisive.versions().isPresent()) {
+            var features = new FeatureChecks(cluster, decisive.versions().get());
             findings.addAll(hasClients ? features.findings() : List.of(features.version()));
-            HostPort server = servers.get(checks.indexOf(best));
+            HostPort server = servers.get(checks.indexOf(decisive));
             examineWithLogin(server);
             if (hasClients) {
                 examineCredentialsOfClients(server);

@@ -2,6 +2,7 @@ package dev.topoxy.app.cli;
 
 import dev.topoxy.core.address.HostPort;
 import dev.topoxy.core.address.PortReport;
+import dev.topoxy.core.broker.ControllerPort;
 import dev.topoxy.core.log.LogText;
 import dev.topoxy.core.wire.MalformedFrameException;
 import java.io.EOFException;
@@ -87,6 +88,11 @@ final class PingCommand extends Command {
             byte[] received = BrokerSockets.exchange(socket, request);
             long millis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - start);
             ApiVersionsResponseData response = BrokerSockets.apiVersions(received);
+            if (ControllerPort.hasSent(response)) {
+                throw CommandException.failure(
+                        server + " is the port of a KRaft controller, or a proxy with such a port"
+                                + " in its bootstrap.servers: " + ControllerPort.FIX);
+            }
             return server + " responded in " + millis + " ms: "
                     + response.apiKeys().size() + " APIs, " + descriptions(response) + "\n"
                     + checkBrokers(server, socket, response, options);

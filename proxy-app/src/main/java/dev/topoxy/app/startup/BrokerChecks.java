@@ -63,7 +63,7 @@ final class BrokerChecks {
             if (failure.isPresent()) {
                 // A warning may name the cause, such as a misspelled setting.
                 throw new IOException(describe(cluster, failure.get())
-                        + " Correct the TLS settings. To start without Kafka, set startup.tls.check.timeout.ms to 0."
+                        + " Correct the settings. To start without Kafka, set startup.tls.check.timeout.ms to 0."
                         + started.warnings().stream()
                                 .map(warning -> "\nwarning: " + warning)
                                 .collect(Collectors.joining()));

@@ -7,11 +7,18 @@ import dev.topoxy.app.config.ConfigLoader;
 import dev.topoxy.app.config.cluster.ClusterConfig;
 import dev.topoxy.app.testkit.FreePorts;
 import dev.topoxy.core.address.HostPort;
+import dev.topoxy.core.wire.Messages;
 import dev.topoxy.filters.client.KafkaAccess;
 import dev.topoxy.monitor.share.fleet.Mode;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.UnpooledByteBufAllocator;
+import java.io.DataInputStream;
+import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -27,6 +34,7 @@ import org.apache.kafka.common.message.ApiVersionsResponseData.ApiVersion;
 import org.apache.kafka.common.message.ApiVersionsResponseData.FinalizedFeatureKey;
 import org.apache.kafka.common.message.ApiVersionsResponseData.SupportedFeatureKey;
 import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.requests.RequestHeader;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -48,6 +56,44 @@ class DoctorCommandTest {
 
         assertThat(failure.exitCode()).isEqualTo(1);
         assertThat(failure.output()).hasLineCount(3).contains("does not respond", "Fix: check the address");
+    }
+
+    @Test
+    void the_port_of_a_controller_is_named_even_after_a_broker_that_responds() throws Exception {
+        var ofController = new ApiVersionsResponseData();
+        ApiKeys.controllerApis().forEach(api -> ofController.apiKeys().add(new ApiVersion().setApiKey(api.id)));
+        try (ServerSocket broker = respondingOnce(broker(30, 1));
+                ServerSocket controller = respondingOnce(ofController)) {
+            String address = "127.0.0.1:" + controller.getLocalPort();
+
+            assertThat(failure("--bootstrap-servers", "127.0.0.1:" + broker.getLocalPort() + "," + address)
+                            .output())
+                    .contains(address + " is the port of a KRaft controller")
+                    .doesNotContain("upgrade");
+        }
+    }
+
+    private static ServerSocket respondingOnce(ApiVersionsResponseData response) throws IOException {
+        var server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+        new Thread(() -> {
+                    try (Socket client = server.accept()) {
+                        var in = new DataInputStream(client.getInputStream());
+                        RequestHeader header = RequestHeader.parse(ByteBuffer.wrap(in.readNBytes(in.readInt())));
+                        ByteBuf frame = Messages.responseFrame(
+                                UnpooledByteBufAllocator.DEFAULT,
+                                header.apiKey(),
+                                header.apiVersion(),
+                                header.correlationId(),
+                                response);
+                        byte[] bytes = ByteBufUtil.getBytes(frame);
+                        frame.release();
+                        client.getOutputStream().write(bytes);
+                    } catch (IOException e) {
+                        // The test has ended.
+                    }
+                })
+                .start();
+        return server;
     }
 
     @Test

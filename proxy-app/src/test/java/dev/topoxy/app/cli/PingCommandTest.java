@@ -66,6 +66,12 @@ class PingCommandTest {
     }
 
     @Test
+    void the_port_of_a_controller_is_named() {
+        respondWith(request -> apiVersions(ApiKeys.controllerApis().toArray(ApiKeys[]::new)));
+        assertThatThrownBy(this::ping).hasMessageContainingAll("KRaft controller", "controller.listener.names");
+    }
+
+    @Test
     void a_server_of_another_protocol_is_reported() {
         respondWith(request -> "HTTP/1.1 400 Bad Request\r\n\r\n".getBytes(java.nio.charset.StandardCharsets.US_ASCII));
         assertThatThrownBy(this::ping)

@@ -81,10 +81,11 @@ public final class AddressCheck {
         return ask(TlsProvider.PREFERRED, run.expired).thenCompose(this::tryJdkAfter);
     }
 
-    /** Like {@link #check}, but also finds out whether TLS fails because the port does not use it. */
+    /** Like {@link #check}, but also finds out whether TLS fails because the port does not use it, and whether the port is a controller's. */
     public CompletableFuture<CheckResult> diagnose() {
         return ask(TlsProvider.PREFERRED, run.expired).thenCompose(first -> {
-            CompletableFuture<CheckResult> withTls = tryJdkAfter(first);
+            CompletableFuture<CheckResult> withTls =
+                    tryJdkAfter(first).thenApply(result -> unlessController(result, result));
             if (!mayLackTls(first.result)) {
                 return withTls;
             }
@@ -93,11 +94,21 @@ public final class AddressCheck {
                     Cause.PORT_HAS_NO_TLS,
                     "this port does not use TLS: correct the port, or security.protocol");
             CompletableFuture<CheckResult> plain = send(Optional.empty(), Optional.empty(), run.expired);
-            return withTls.thenCompose(
-                    result -> result instanceof Failed failed && !failed.cause().isDefinite()
-                            ? plain.thenApply(other -> other instanceof Responded ? noTls : result)
-                            : withTls);
+            return withTls.thenCompose(result -> result instanceof Failed failed
+                            && !failed.cause().isDefinite()
+                    ? plain.thenApply(other -> other instanceof Responded ? unlessController(other, noTls) : result)
+                    : withTls);
         });
+    }
+
+    /** Returns {@code conclusion}, unless {@code observed} is the response of a controller. */
+    private CheckResult unlessController(CheckResult observed, CheckResult conclusion) {
+        return observed instanceof Responded responded && ControllerPort.hasSent(responded.response())
+                ? new Failed(
+                        broker,
+                        Cause.PORT_OF_CONTROLLER,
+                        "this is the port of a KRaft controller: " + ControllerPort.FIX)
+                : conclusion;
     }
 
     /** A broker without TLS just closes the connection, and so does a load balancer whose brokers are down. */

@@ -16,7 +16,7 @@ public sealed interface CheckResult {
     record Responded(HostPort broker, ApiMessage response, Optional<TlsProvider> provider) implements CheckResult {}
 
     /**
-     * A check that has got no response.
+     * A check that has got no response from a broker.
      *
      * @param reason what has happened, as part of a sentence. It includes the fix, if one is known
      */
@@ -41,14 +41,20 @@ public sealed interface CheckResult {
         REJECTED_BY_PEER,
         /** The peer's certificate has expired, or is for another host. */
         INVALID_CERTIFICATE,
-        UNTRUSTED_CERTIFICATE;
+        UNTRUSTED_CERTIFICATE,
+        /** The response is from a {@link ControllerPort}. */
+        PORT_OF_CONTROLLER;
 
         /** Returns whether the settings do not fit the peer. False for anything that an outage can cause. */
         public boolean isDefinite() {
             return switch (this) {
                 case UNKNOWN_HOST, UNREACHABLE, SILENT, CLOSED, NOT_KAFKA -> false;
-                case PORT_HAS_TLS, PORT_HAS_NO_TLS, REJECTED_BY_PEER, INVALID_CERTIFICATE, UNTRUSTED_CERTIFICATE ->
-                    true;
+                case PORT_HAS_TLS,
+                        PORT_HAS_NO_TLS,
+                        REJECTED_BY_PEER,
+                        INVALID_CERTIFICATE,
+                        UNTRUSTED_CERTIFICATE,
+                        PORT_OF_CONTROLLER -> true;
             };
         }
     }

@@ -4,6 +4,7 @@ import dev.topoxy.core.address.AddressBook;
 import dev.topoxy.core.address.AddressRewriters;
 import dev.topoxy.core.address.BrokerProblem;
 import dev.topoxy.core.address.PortReport;
+import dev.topoxy.core.broker.ControllerPort;
 import dev.topoxy.core.filter.BrokerApis;
 import dev.topoxy.core.filter.Call;
 import dev.topoxy.core.filter.Feature;
@@ -112,6 +113,9 @@ final class ApiVersionsFilter implements Filter<ApiVersionsRequestData, ApiVersi
     }
 
     private ApiVersionsResponseData adjust(ApiVersionsResponseData response) {
+        if (ControllerPort.hasSent(response)) {
+            relay.diagnostics().foundController();
+        }
         BrokerApis broker = BrokerApis.of(response);
         if (response.errorCode() == Errors.NONE.code()) {
             connection.proxyRequests().setBrokerApis(broker);

@@ -37,6 +37,11 @@ final class ConnectionDiagnostics {
         askedForApiVersions = true;
     }
 
+    /** Reports that the connection leads to a KRaft controller instead of a broker. */
+    void foundController() {
+        session.reporter().foundController(this);
+    }
+
     /** Reports a milestone that the latest read from the broker has reached, also to the limits of memory. */
     void checkMilestone() {
         if (reached == Milestone.CLIENT_ACCEPTED || !broker.hasResponded()) {

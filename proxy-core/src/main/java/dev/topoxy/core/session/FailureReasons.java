@@ -2,6 +2,7 @@ package dev.topoxy.core.session;
 
 import dev.topoxy.core.address.Broker;
 import dev.topoxy.core.address.HostPort;
+import dev.topoxy.core.broker.ControllerPort;
 import dev.topoxy.core.broker.UnreachableException.Attempt;
 import dev.topoxy.core.filter.ConnectionFailure;
 import dev.topoxy.core.filter.Milestone;
@@ -65,6 +66,14 @@ final class FailureReasons {
 
     static ConnectionFailure unanswered(Broker broker, short apiKey) {
         return notAccepted(broker, "has left a new client's " + nameOf(apiKey) + " unanswered for seconds.");
+    }
+
+    static ConnectionFailure controller(Broker broker) {
+        return new ConnectionFailure(
+                Optional.of(broker),
+                Milestone.CLIENT_ACCEPTED,
+                broker.address() + " is the port of a KRaft controller, which serves no clients. In Topoxy's"
+                        + " `bootstrap.servers`, " + ControllerPort.FIX + ".");
     }
 
     /** The client or the proxy has logged in or begun to, so nothing points to a cause. */

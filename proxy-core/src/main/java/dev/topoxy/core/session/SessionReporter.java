@@ -143,6 +143,10 @@ final class SessionReporter {
         tellAndWarn(FailureReasons.unanswered(brokerAt(connection.brokerAddress()), apiKey), warnings);
     }
 
+    void foundController(ConnectionDiagnostics connection) {
+        tellAndWarn(FailureReasons.controller(brokerAt(connection.brokerAddress())), warnings);
+    }
+
     void loginRejected(ConnectionDiagnostics connection, String mechanism, Errors error, String message) {
         tellAndWarn(
                 FailureReasons.loginRejected(

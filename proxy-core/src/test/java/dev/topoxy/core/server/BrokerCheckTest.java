@@ -11,6 +11,7 @@ import dev.topoxy.core.broker.CheckResult;
 import dev.topoxy.core.broker.CheckResult.Cause;
 import dev.topoxy.core.broker.CheckResult.Failed;
 import dev.topoxy.core.sasl.CredentialsOwners;
+import dev.topoxy.core.testkit.BrokerResponses;
 import dev.topoxy.core.testkit.Frames;
 import dev.topoxy.core.testkit.KeyKind;
 import dev.topoxy.core.testkit.Request;
@@ -105,6 +106,23 @@ class BrokerCheckTest {
                 Cause.REJECTED_BY_PEER,
                 "protocol");
         assertDefinite(replying(new byte[] {21, 3, 3, 0, 2, 2, 40}), Cause.REJECTED_BY_PEER, "ssl.cipher.suites");
+    }
+
+    @Test
+    void the_port_of_a_controller_is_a_definite_failure_whether_or_not_tls_is_set() throws IOException {
+        HostPort controller = start(connection -> {
+            int size = ByteBuffer.wrap(connection.readBytes(4)).getInt();
+            if (size < 1000) {
+                byte[] frame = ByteBuffer.allocate(4 + size)
+                        .putInt(size)
+                        .put(connection.readBytes(size))
+                        .array();
+                connection.send(BrokerResponses.ofController(new Request(frame)));
+            }
+        });
+
+        assertDefinite(controller, Cause.PORT_OF_CONTROLLER, "KRaft controller");
+        assertThat(causes(Optional.empty(), controller)).containsExactly(Cause.PORT_OF_CONTROLLER);
     }
 
     @Test

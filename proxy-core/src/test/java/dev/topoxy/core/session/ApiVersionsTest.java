@@ -4,7 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.topoxy.core.filter.Call;
 import dev.topoxy.core.filter.ObservingFeature;
+import dev.topoxy.core.testkit.BrokerResponses;
 import dev.topoxy.core.testkit.Frames;
+import dev.topoxy.core.testkit.LogCapture;
+import dev.topoxy.core.testkit.Request;
 import dev.topoxy.core.testkit.ScriptedBroker;
 import dev.topoxy.core.testkit.TestFilter;
 import dev.topoxy.core.testkit.TestProxy;
@@ -112,6 +115,27 @@ class ApiVersionsTest {
             assertThat(offered(response, ApiKeys.FETCH.id)).isEqualTo("4-18");
             assertThat(offered(response, UNKNOWN_API)).isEqualTo("2-9");
             assertThat(offered(response, ApiKeys.API_VERSIONS.id)).isEqualTo("0-4");
+        }
+    }
+
+    @Test
+    void the_log_names_the_port_of_a_controller_instead_of_suspecting_a_missing_login() throws Exception {
+        try (LogCapture log = LogCapture.of(Session.class);
+                ScriptedBroker controller = ScriptedBroker.withScript(wire -> {
+                    wire.send(BrokerResponses.ofController(new Request(wire.read())));
+                    wire.read();
+                });
+                TestProxy proxy = TestProxy.of(controller);
+                Wire client = proxy.connect()) {
+            client.send(request(3, 7));
+            readResponse(client, 3, 7);
+            client.send(Frames.opaqueRequest(ApiKeys.METADATA.id, 12, 8, 10));
+
+            assertThat(client.next()).isEmpty();
+            assertThat(log.lines())
+                    .filteredOn(line -> line.contains(controller.address() + " "))
+                    .anyMatch(line -> line.contains("KRaft controller"))
+                    .noneMatch(line -> line.contains("SASL"));
         }
     }
 

@@ -37,4 +37,15 @@ public final class BrokerResponses {
     public static byte[] echo(Request request) {
         return Frames.opaqueResponse(request.correlationId(), request.frame().length);
     }
+
+    /** Returns what the port of a KRaft controller responds to ApiVersions. */
+    public static byte[] ofController(Request request) {
+        var response = new ApiVersionsResponseData();
+        ApiKeys.controllerApis()
+                .forEach(api -> response.apiKeys()
+                        .add(new ApiVersionsResponseData.ApiVersion()
+                                .setApiKey(api.id)
+                                .setMaxVersion(api.latestVersion())));
+        return Frames.response(request.version(), request.correlationId(), response);
+    }
 }
