@@ -74,7 +74,7 @@ final class ApiVersionsFilter implements Filter<ApiVersionsRequestData, ApiVersi
     @Override
     public CompletableFuture<ApiVersionsResponseData> handle(ApiVersionsRequestData request, Call call) {
         connection.setClientSoftware(request.clientSoftwareName(), request.clientSoftwareVersion());
-        if (!relay.isAtRequestedNode()) {
+        if (!relay.router().isAtRequestedNode()) {
             // The request names the node that the client wants, but the connection may lead to a different broker. That
             // broker would tell the client to start again from its bootstrap servers (KIP-1242).
             request.setClusterId(null).setNodeId(-1);

@@ -6,14 +6,8 @@ import dev.topoxy.core.address.FrameRewriter;
 import dev.topoxy.core.address.HostPort;
 import dev.topoxy.core.broker.BrokerConnection;
 import dev.topoxy.core.event.CloseReason;
-import dev.topoxy.core.event.PauseReason;
 import dev.topoxy.core.event.Side;
-import dev.topoxy.core.filter.Filter;
-import dev.topoxy.core.handshake.ProtocolDetector;
-import dev.topoxy.core.wire.ChunkJoiner;
-import dev.topoxy.core.wire.FrameRouter;
 import dev.topoxy.core.wire.FrameSink;
-import dev.topoxy.core.wire.MalformedFrameException;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.Channel;
@@ -22,47 +16,31 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.function.IntPredicate;
 import org.apache.kafka.common.errors.DisconnectException;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Relays the traffic between one client and its broker. This class passes each request either to the broker or to a
- * filter, which can change or answer the request. It also decides when to pause reading from either side, and ends the
- * connection after the last response. Runs on the connection's event loop.
+ * Relays the traffic between one client and its broker, and ends the connection after the last response. The
+ * {@link RequestRouter} decides where each request goes, and {@link Backpressure} decides when reading pauses. Runs on the
+ * connection's event loop.
  *
  * <pre>
- * client -> RequestReader -> RelayedRequest ----------------> BrokerConnection -> broker
- *                       \--> FilteredRequest -> FilterChain -/
+ * client -> RequestReader -> RequestRouter -> RelayedRequest ----------------> BrokerConnection -> broker
+ *                                        \--> FilteredRequest -> FilterChain -/
  * client <- ResponseQueue <- RelayedRequest or FilteredRequest <- BrokerConnection <- broker
  * </pre>
  *
- * <p>Three invariants hold:
+ * <p>Two invariants hold:
  *
  * <ul>
  *   <li>The client gets its responses in the order of its requests, whether they come from the broker or a filter.
  *   <li>{@link #holdRequests} keeps the client's further requests from starting. Each call must be matched by one call
  *       of {@link #resumeRequests}.
- *   <li>Reading from the broker pauses while more than 1 MiB of responses are buffered behind an earlier response.
- *       There is no such pause while the client's requests are held back. A filter may then be waiting for a broker
- *       response that comes after the buffered responses, so the pause would never end.
  * </ul>
- *
- * <p>For example, a client sends a heartbeat and then a Fetch, and the heartbeat's filter waits for a plugin. The Fetch
- * goes to the broker, but the Fetch response is buffered, because the heartbeat's response must be sent first. After 1
- * MiB of the Fetch response, the proxy stops reading from the broker until the filter has responded.
  */
 final class Relay {
-
-    /**
-     * Maximum size of the responses that are buffered behind an earlier response. Above this size, reading from the
-     * broker pauses.
-     */
-    private static final int MAX_HELD_BYTES = 1024 * 1024;
-
-    private static final int MAX_FILTERED_IN_A_ROW = 16;
 
     private static final CloseReason CLIENT_CLOSED =
             new CloseReason(CloseReason.Kind.CLIENT_CLOSED, "the client closed the connection");
@@ -83,20 +61,13 @@ final class Relay {
     private final Channel client;
     private final BrokerConnection broker;
     private final ConnectionAddresses addresses;
+    private final RequestRouter router;
     private final RequestReader requests;
     private final ResponseQueue responses;
-    private final FlowControl brokerFlow;
+    private final Backpressure backpressure;
     private final ProxyReauthentication reauthentication;
     private final ConnectionDiagnostics diagnostics;
 
-    /** Created when the first request arrives, because the filters need a fully constructed relay. */
-    private @Nullable FilteredConnection filters;
-
-    /** Whether the broker's address has been that of the node which the client asked for, even if it no longer is. */
-    private boolean wasAtRequestedNode;
-
-    private long requestCount;
-    private int filteredSinceRead;
     private long bytesFromClient;
     private long bytesFromBroker;
 
@@ -111,10 +82,10 @@ final class Relay {
         this.broker = broker;
         settings = session.settings();
         addresses = new ConnectionAddresses(settings.addresses(), broker.address(), broker.ipAddress());
-        wasAtRequestedNode = settings.addresses().leadsTo(session.endpoint(), broker.address());
-        requests = new RequestReader(session, client, new RequestRouter());
+        router = new RequestRouter(session, this, broker);
+        requests = new RequestReader(session, client, router);
         responses = new ResponseQueue(client, settings.listener());
-        brokerFlow = new FlowControl(broker.channel(), Side.BROKER, settings.listener());
+        backpressure = new Backpressure(settings, broker, requests, responses);
         reauthentication = new ProxyReauthentication(session, this, broker);
         diagnostics = new ConnectionDiagnostics(session, broker);
     }
@@ -125,84 +96,12 @@ final class Relay {
         broker.channel().config().setAutoClose(false);
         broker.channel().pipeline().addLast(new WriteCoalescer(), new BrokerHandler());
         client.pipeline().addLast(new WriteCoalescer(), requests.decoder, new ClientHandler());
-        brokerFlow.open();
-        requests.flow.open();
+        backpressure.startReading();
         reauthentication.schedule();
     }
 
-    /** Passes each request either to the broker or to the filter for its API. */
-    private final class RequestRouter implements FrameRouter {
-
-        private final UnknownNodeGuard nodeGuard = new UnknownNodeGuard(session, Relay.this);
-
-        @Override
-        public FrameSink route(ByteBuf bytes, int index, int frameBytes) {
-            short apiKey = bytes.getShort(index + Integer.BYTES);
-            short version = bytes.getShort(index + Integer.BYTES + Short.BYTES);
-            int correlationId = bytes.getInt(index + Integer.BYTES + Short.BYTES + Short.BYTES);
-            requestCount++;
-            settings.listener().requestReceived(apiKey);
-            FilteredConnection connection = filters;
-            if (connection == null) {
-                connection = new FilteredConnection(session, Relay.this);
-                filters = connection;
-                diagnostics.firstRequestArrived(connection);
-            }
-            connection.requestArrived(apiKey, bytes, index);
-            if (!nodeGuard.allows(apiKey, version, connection)) {
-                return (rest, last) -> rest.release();
-            }
-            Filter<?, ?> filter = connection.filterFor(apiKey);
-            if (filter == null) {
-                FrameSink forwarded = RelayedRequest.forward(
-                        Relay.this, connection.observers(), apiKey, version, correlationId, frameBytes);
-                return ChunkJoiner.before(forwarded, bytes, index, frameBytes);
-            }
-            yieldIfBusy();
-            return FilteredRequest.aggregate(
-                    session, Relay.this, connection, filter, version, correlationId, frameBytes);
-        }
-
-        /**
-         * Pauses briefly after every 16 filtered requests of one read, so that the event loop can serve other
-         * connections. One read can contain thousands of such requests.
-         */
-        private void yieldIfBusy() {
-            if (++filteredSinceRead % MAX_FILTERED_IN_A_ROW == 0) {
-                holdRequests();
-                client.eventLoop().schedule(Relay.this::resumeRequests, 1, TimeUnit.MILLISECONDS);
-            }
-        }
-
-        @Override
-        public void checkFirstBytes(ByteBuf bytes, int index) {
-            ProtocolDetector.describeNonKafka(bytes, index).ifPresent(problem -> {
-                throw new MalformedFrameException(problem);
-            });
-        }
-    }
-
-    /**
-     * Returns whether the client may send all of its requests to the connected broker. False if the client has
-     * connected to the proxy's endpoint for a specific node, but the connected broker is not known to be that node.
-     */
-    boolean isAtRequestedNode() {
-        boolean isAtNode = settings.addresses().leadsTo(session.endpoint(), broker.address());
-        wasAtRequestedNode |= isAtNode;
-        return isAtNode || (wasAtRequestedNode && addresses.hasReportedClusterId());
-    }
-
-    /** Returns whether the connected broker is known to be another node than the one that the client asked for. */
-    boolean isAtOtherNode() {
-        wasAtRequestedNode |= settings.addresses().leadsTo(session.endpoint(), broker.address());
-        return settings.addresses().leadsToOtherNode(session.endpoint(), broker.address(), wasAtRequestedNode);
-    }
-
-    /** See {@link Session#askForCluster}. */
-    CompletableFuture<Void> askForCluster() {
-        return filters == null || !broker.hasAcceptedClient()
-                ? CompletableFuture.failedFuture(new IllegalStateException("The broker has not accepted the client."))
-                : filters.proxyRequests().askForCluster();
+    RequestRouter router() {
+        return router;
     }
 
     HostPort brokerAddress() {
@@ -341,8 +240,7 @@ final class Relay {
     /** Holds back the client's later requests until {@link #resumeRequests}. Calls can be nested. */
     void holdRequests() {
         assert client.eventLoop().inEventLoop();
-        requests.hold();
-        updateBrokerFlow();
+        backpressure.holdRequests();
     }
 
     void resumeRequests() {
@@ -362,17 +260,7 @@ final class Relay {
     private void responsesSent() {
         requests.responsesSent(responses.size());
         flush();
-        updateBrokerFlow();
-    }
-
-    private void updateBrokerFlow() {
-        boolean full = responses.heldBytes() > MAX_HELD_BYTES;
-        // While requests are held back, a filter may be waiting for a broker response that comes after the buffered
-        // responses, so reading must continue. Only the limit for the direct memory of all connections applies then.
-        brokerFlow.set(PauseReason.RESPONSES_HELD, full && !requests.isHeld());
-        if (full) {
-            settings.directMemory().scheduleCheck(client.eventLoop());
-        }
+        backpressure.checkHeldResponses();
     }
 
     /** Stops accepting requests, and ends the connection after the last response. */
@@ -389,7 +277,7 @@ final class Relay {
      */
     private void finishIfDone() {
         boolean done = clientEnded ? requests.hasForwardedAll() : requests.isStopped() && isIdle();
-        if (done && !brokerOutputEnded && !broker.delaysShutdown() && (filters == null || filters.isIdle())) {
+        if (done && !brokerOutputEnded && !broker.delaysShutdown() && router.areFiltersIdle()) {
             brokerOutputEnded = true;
             broker.shutdownOutput();
         }
@@ -411,17 +299,15 @@ final class Relay {
 
     /** Returns the broker's address and the traffic counters. The counters no longer change after {@link #stop}. */
     ConnectionSummary.Relayed summary() {
-        return new ConnectionSummary.Relayed(broker.address(), requestCount, bytesFromClient, bytesFromBroker);
+        return new ConnectionSummary.Relayed(broker.address(), router.requestCount(), bytesFromClient, bytesFromBroker);
     }
 
     /** Stops reading from both sides, and closes the broker's connection. */
     void stop() {
-        if (filters != null) {
-            filters.release();
-        }
+        router.stop();
         reauthentication.cancel();
         requests.release();
-        brokerFlow.release();
+        backpressure.release();
         countTraffic();
         UnsentData.closeAndDrop(broker.channel());
     }
@@ -466,9 +352,7 @@ final class Relay {
         closing = null;
         responses.release();
         broker.release();
-        if (filters != null) {
-            filters.observers().connectionClosed();
-        }
+        router.connectionClosed();
     }
 
     /** Called after the bytes of one read event have been processed. */
@@ -477,12 +361,6 @@ final class Relay {
         countTraffic();
         broker.checkReservation();
         finishIfDone();
-    }
-
-    private void writabilityChanged(boolean writable) {
-        if (!writable) {
-            settings.directMemory().scheduleCheck(client.eventLoop());
-        }
     }
 
     /** The last handler in the client's pipeline. */
@@ -494,7 +372,7 @@ final class Relay {
                 return;
             }
             clientEnded = true;
-            if (filters != null && filters.isWaitingForHeap()) {
+            if (router.isWaitingForHeap()) {
                 // A request is waiting for heap. Kafka's clients never close only one direction, so this client is
                 // gone, and its request should not take heap from other clients.
                 session.abort(CLIENT_CLOSED);
@@ -506,16 +384,12 @@ final class Relay {
 
         @Override
         public void channelWritabilityChanged(ChannelHandlerContext ctx) {
-            boolean writable = ctx.channel().isWritable();
-            brokerFlow.set(PauseReason.OTHER_SIDE_FULL, !writable);
-            requests.flow.set(PauseReason.OWN_SIDE_FULL, !writable);
-            broker.checkReservation();
-            writabilityChanged(writable);
+            backpressure.clientWritabilityChanged(ctx.channel().isWritable());
         }
 
         @Override
         public void channelReadComplete(ChannelHandlerContext ctx) {
-            filteredSinceRead = 0;
+            router.readComplete();
             flush();
             requests.readComplete();
             readComplete();
@@ -544,9 +418,7 @@ final class Relay {
 
         @Override
         public void channelWritabilityChanged(ChannelHandlerContext ctx) {
-            boolean writable = ctx.channel().isWritable();
-            requests.flow.set(PauseReason.OTHER_SIDE_FULL, !writable);
-            writabilityChanged(writable);
+            backpressure.brokerWritabilityChanged(ctx.channel().isWritable());
         }
 
         @Override

@@ -475,7 +475,7 @@ public final class Session {
     public void closeIfMisdirected(AddressBook.NodeMoved moved) {
         eventLoop().execute(() -> {
             boolean isMisdirected = phase instanceof Phase.Relaying relaying
-                    ? relaying.relay.isAtOtherNode()
+                    ? relaying.relay.router().isAtOtherNode()
                     : phase instanceof Phase.Connecting
                             && settings.addresses().nodeAt(endpoint()).equals(Optional.of(moved.nodeId()));
             if (isMisdirected) {
@@ -494,7 +494,7 @@ public final class Session {
         return CompletableFuture.completedFuture(this)
                 .thenComposeAsync(
                         any -> phase instanceof Phase.Relaying relaying
-                                ? relaying.relay.askForCluster()
+                                ? relaying.relay.router().askForCluster()
                                 : CompletableFuture.failedFuture(new IllegalStateException("No broker is connected.")),
                         eventLoop());
     }

@@ -73,7 +73,7 @@ final class UnknownNodeGuard {
         // After one rejection, all later requests for a specific broker are rejected too, because they must not
         // overtake the request that was dropped.
         if (!failed) {
-            atNode = relay.isAtRequestedNode();
+            atNode = relay.router().isAtRequestedNode();
             passed = atNode && (clusterChecked || relay.addresses().hasReportedClusterId());
             if (!atNode) {
                 failed = true;

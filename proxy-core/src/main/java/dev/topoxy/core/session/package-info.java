@@ -2,9 +2,9 @@
  * A client's session: request routing, response order, flow control, timeouts and the end of the connection.
  *
  * <p>{@code Session} manages the life cycle, and {@code Relay} passes the traffic between the client's channel and the
- * broker's channel. A request is either a {@code RelayedRequest}, which is forwarded unchanged, or a
- * {@code FilteredRequest}, which a filter handles. Code that needs only the broker's side belongs in {@code broker}.
- * Features belong in filters.
+ * broker's channel. {@code RequestRouter} makes each request either a {@code RelayedRequest}, which is forwarded unchanged,
+ * or a {@code FilteredRequest}, which a filter handles. {@code Backpressure} pauses a side while the other cannot keep up.
+ * Code that needs only the broker's side belongs in {@code broker}. Features belong in filters.
  *
  * <p>To end a session, the proxy shuts down its output to the broker. It then waits until the broker closes the
  * connection or stops making progress. Whatever ends a session, the client still gets the responses that the proxy has
