@@ -21,6 +21,10 @@ import org.apache.kafka.common.protocol.Errors;
  * error with a retriable one. While the client retries, its next heartbeat is fenced. The member gets no offsets in the
  * meantime, so it cannot resume a task that has a new owner.
  *
+ * <p>A request that has waited for longer than the consumer's {@code default.api.timeout.ms} is still sent after the
+ * outage, but is not retried. The thread can then die with the substitute error. That error is therefore
+ * {@code REQUEST_TIMED_OUT}, which names the real cause.
+ *
  * <p>Requests from clients other than stream threads are not decoded.
  */
 final class FencedOffsetFetchFilter implements Filter<OffsetFetchRequestData, OffsetFetchResponseData> {
@@ -61,7 +65,7 @@ final class FencedOffsetFetchFilter implements Filter<OffsetFetchRequestData, Of
                 Errors error = Errors.forCode(group.errorCode());
                 // The client retries STALE_MEMBER_EPOCH by itself, except when a heartbeat has just fenced the member.
                 if (error == Errors.UNKNOWN_MEMBER_ID || error == Errors.STALE_MEMBER_EPOCH) {
-                    group.setErrorCode(Errors.COORDINATOR_LOAD_IN_PROGRESS.code());
+                    group.setErrorCode(Errors.REQUEST_TIMED_OUT.code());
                     repairs.record(Repair.OFFSET_FETCH, group.groupId(), call);
                 }
             }
