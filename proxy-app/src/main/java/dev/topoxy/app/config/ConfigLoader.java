@@ -86,7 +86,16 @@ public final class ConfigLoader {
         ConfigErrors errors = new ConfigErrors();
         InvalidConfigException invalid;
         try {
-            return read(YamlFile.read(name, text, new EnvironmentSubstitution(environment), errors), errors);
+            ConfigNode root = YamlFile.read(name, text, new EnvironmentSubstitution(environment), errors);
+            // YAML joins the lines of properties into a single value.
+            if (root instanceof ConfigNode.Scalar scalar && scalar.text().contains("=")) {
+                errors.add(
+                        root.origin(),
+                        "",
+                        "has properties instead of YAML: pass a client.properties with --command-config");
+                throw new InvalidConfigException(errors);
+            }
+            return read(root, errors);
         } catch (ConfigSyntaxException e) {
             invalid = new InvalidConfigException(errors);
         } catch (InvalidConfigException e) {

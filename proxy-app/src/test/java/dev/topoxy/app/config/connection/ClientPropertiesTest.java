@@ -291,6 +291,13 @@ class ClientPropertiesTest {
     }
 
     @Test
+    void a_file_that_is_given_as_the_configuration_is_refused_with_the_right_option() {
+        assertThatThrownBy(() -> new ConfigLoader(directory, Map.of()).fromText("test", CONFLUENT.replace("#", "")))
+                .hasMessageContaining("--command-config")
+                .hasMessageNotContaining(SECRET);
+    }
+
+    @Test
     void the_brokers_of_a_file_are_named_if_an_option_replaces_them_with_others() throws Exception {
         Path file = Files.writeString(directory.resolve("replaced.properties"), CONFLUENT);
 
