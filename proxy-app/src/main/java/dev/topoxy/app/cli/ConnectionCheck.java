@@ -13,8 +13,6 @@ import java.util.List;
 import java.util.Optional;
 import org.apache.kafka.common.message.ApiVersionsRequestData;
 import org.apache.kafka.common.message.ApiVersionsResponseData;
-import org.apache.kafka.common.message.SaslHandshakeRequestData;
-import org.apache.kafka.common.message.SaslHandshakeResponseData;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
@@ -33,8 +31,6 @@ record ConnectionCheck(DoctorFinding finding, Optional<ApiVersionsResponseData> 
     /** The first version whose response lists the broker's features. */
     private static final short API_VERSIONS_VERSION = 3;
 
-    private static final short HANDSHAKE_VERSION = 1;
-
     /** Checks all brokers at the same time. */
     static List<ConnectionCheck> of(List<HostPort> brokers, Optional<BrokerTlsSettings> tls) {
         var request = new ApiVersionsRequestData()
@@ -51,19 +47,9 @@ record ConnectionCheck(DoctorFinding finding, Optional<ApiVersionsResponseData> 
         }
     }
 
-    /**
-     * Returns the SASL mechanisms of a broker. The list is empty if the broker needs no login, or does not answer. Asks
-     * for a mechanism that does not exist, to which a broker responds with those that it has.
-     */
+    /** Returns the SASL mechanisms of a broker. The list is empty if the broker needs no login, or does not answer. */
     static List<String> mechanisms(HostPort broker, Optional<BrokerTlsSettings> tls) {
-        var request = new SaslHandshakeRequestData().setMechanism("NONE");
-        try {
-            return check(tls).each(List.of(broker), request, HANDSHAKE_VERSION).get(0) instanceof Responded responded
-                    ? ((SaslHandshakeResponseData) responded.response()).mechanisms()
-                    : List.of();
-        } catch (TlsFileException e) {
-            return List.of();
-        }
+        return check(tls).saslMechanisms(broker).orElse(List.of());
     }
 
     private static BrokerCheck check(Optional<BrokerTlsSettings> tls) {

@@ -68,6 +68,11 @@ final class ClusterFeatures implements MetricSource, AutoCloseable {
         }
 
         @Override
+        public void clusterIdReported(String clusterId) {
+            cluster.coordination.clusterId().report(clusterId);
+        }
+
+        @Override
         public Optional<NodeIdSource> nodeIds() {
             return Optional.of(cluster.nodeLookup);
         }
@@ -144,7 +149,8 @@ final class ClusterFeatures implements MetricSource, AutoCloseable {
             CredentialsOwners credentials) {
         return next.following(inUse.computeIfAbsent(
                 next.upstream().bootstrapServers(),
-                servers -> new ClusterInUse(servers, relay, Optional.of(tls.of(name)), credentials)));
+                servers -> new ClusterInUse(
+                        servers, relay, Optional.of(tls.of(name)), credentials, coordination.clusterId())));
     }
 
     /** Returns the relay's settings for a new configuration, without applying them. */

@@ -7,21 +7,19 @@ import dev.topoxy.app.metrics.MetricSource;
 import dev.topoxy.app.metrics.RepairMetrics;
 import dev.topoxy.app.metrics.TopologyMetrics;
 import dev.topoxy.filters.client.ClusterIdQuery;
+import dev.topoxy.filters.client.ProxiedClusterId;
 import dev.topoxy.filters.coordinator.CoordinatorAssembly;
 import dev.topoxy.filters.coordinator.CoordinatorSettings;
 import dev.topoxy.filters.coordinator.version.TopologySummaryCache;
 import dev.topoxy.filters.deploy.Deployment;
 import dev.topoxy.filters.description.plugin.PluginReloader;
+import dev.topoxy.filters.description.store.DefaultFileStore;
 import dev.topoxy.filters.description.store.FileTopologyStore;
 import dev.topoxy.filters.description.store.kafka.KafkaTopologyStore;
-import dev.topoxy.filters.support.Backoff;
 import dev.topoxy.filters.support.ModelClock;
-import dev.topoxy.filters.support.TaskRunner;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
@@ -31,16 +29,13 @@ import java.util.function.Supplier;
  */
 final class CoordinatorServices implements AutoCloseable {
 
-    private static final Backoff ID_QUERY_BACKOFF = Backoff.of(1_000, 15_000, 0.2);
-
     private final String cluster;
     private final TopologyMetrics topologyMetrics;
     private final PluginReloader store;
     private final CoordinatorAssembly coordinator;
+    private final ProxiedClusterId clusterId = new ProxiedClusterId();
 
-    private CompletableFuture<Void> idQueryStart = CompletableFuture.completedFuture(null);
-    private int idQueryCount;
-    private long nextIdQueryNanos = System.nanoTime();
+    private Optional<ClusterIdQuery> idQuery = Optional.empty();
 
     CoordinatorServices(String cluster, Heap heap, TopologySummaryCache summaries) {
         this.cluster = cluster;
@@ -54,6 +49,10 @@ final class CoordinatorServices implements AutoCloseable {
         return coordinator;
     }
 
+    ProxiedClusterId clusterId() {
+        return clusterId;
+    }
+
     PluginReloader store() {
         return store;
     }
@@ -65,44 +64,43 @@ final class CoordinatorServices implements AutoCloseable {
     Optional<CoordinatorSettings> prepare(ClusterConfig config) {
         coordinator.repairs().setEnabled(config.repairs());
         store.settle(config.serviceSetup());
-        kafkaStore(config).ifPresent(kafka -> kafka.askForClusterId(config.upstream()));
+        Optional<FileTopologyStore> files = builtInStore(config, FileTopologyStore.class);
+        clusterId.tell(id -> files.ifPresent(each -> each.learnClusterId(id)));
+        idQuery = idQuery.filter(query -> query.uses(config.access(), config.upstream()))
+                .or(() -> Optional.of(new ClusterIdQuery(config.access(), config.upstream())));
         return config.topologyDescription()
                 .map(settings -> new CoordinatorSettings(
                         store.service(), settings, config.topologyChanges(), store.service()::exportLineage));
     }
 
     Optional<KafkaTopologyStore> kafkaStore(ClusterConfig config) {
+        return builtInStore(config, KafkaTopologyStore.class);
+    }
+
+    private <T> Optional<T> builtInStore(ClusterConfig config, Class<T> kind) {
         return config.topologyDescription()
                 .flatMap(any -> store.service().history())
-                .filter(KafkaTopologyStore.class::isInstance)
-                .map(KafkaTopologyStore.class::cast);
+                .filter(kind::isInstance)
+                .map(kind::cast);
     }
 
-    private Optional<FileTopologyStore> defaultFileStore(ClusterConfig config) {
-        return coordinator
-                .builtInStore()
-                .filter(each -> config.hasDefaultStore() && each instanceof FileTopologyStore)
-                .map(FileTopologyStore.class::cast);
-    }
-
-    /** Asks the brokers for the id of the default store's cluster, if that is due and no traffic shows it. Does not block. */
+    /**
+     * Asks the brokers for the cluster id if the store waits for it, and that is due. The default store must also notice a
+     * new cluster while no traffic shows it. Does not block.
+     */
     void askForClusterId(ClusterConfig config, boolean hasClients) {
-        Optional<FileTopologyStore> files = defaultFileStore(config)
-                .filter(each -> each.lacksClusterId() || !hasClients)
-                .filter(any -> ClusterIdQuery.isPossible(config.access(), config.upstream()));
-        if (files.isPresent() && idQueryStart.isDone() && System.nanoTime() - nextIdQueryNanos >= 0) {
-            nextIdQueryNanos =
-                    System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(ID_QUERY_BACKOFF.delayMs(idQueryCount++));
-            idQueryStart = CompletableFuture.runAsync(
-                    () -> ClusterIdQuery.start(config.access(), files.get()::learnClusterId),
-                    TaskRunner.SYSTEM.executor("cluster-id"));
+        boolean isNeeded = config.hasDefaultFileStore()
+                ? clusterId.get().isEmpty() || !hasClients
+                : kafkaStore(config).filter(KafkaTopologyStore::lacksClusterId).isPresent();
+        if (isNeeded) {
+            idQuery.ifPresent(ClusterIdQuery::startIfDue);
         }
     }
 
     /** Returns whether the brokers have reported another cluster id than that of the default store. */
     boolean isClusterReplaced(ClusterConfig config) {
-        return defaultFileStore(config)
-                .filter(FileTopologyStore::isClusterReplaced)
+        return builtInStore(config, DefaultFileStore.class)
+                .filter(DefaultFileStore::isClusterReplaced)
                 .isPresent();
     }
 

@@ -64,6 +64,7 @@ class ConfigLoaderTest {
                         true,
                         Optional.of(TopologyDescriptionSettings.memory()),
                         false,
+                        false,
                         TopologyChangeSettings.OFF,
                         Optional.empty(),
                         true,
@@ -189,6 +190,7 @@ class ConfigLoaderTest {
                                         DescribeTopics.GROUP,
                                         Optional.empty())),
                                 false,
+                                false,
                                 new TopologyChangeSettings(
                                         TopologyChanges.ALLOW,
                                         Map.of("test-*", TopologyChanges.REJECT),
@@ -230,6 +232,7 @@ class ConfigLoaderTest {
                                 0,
                                 true,
                                 Optional.empty(),
+                                false,
                                 false,
                                 TopologyChangeSettings.OFF,
                                 Optional.empty(),

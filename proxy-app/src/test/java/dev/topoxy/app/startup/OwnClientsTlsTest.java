@@ -15,6 +15,7 @@ import dev.topoxy.core.tls.HttpClientTls;
 import dev.topoxy.core.tls.TlsReloader;
 import dev.topoxy.filters.client.ClusterInUse;
 import dev.topoxy.filters.client.KafkaAccess;
+import dev.topoxy.filters.client.ProxiedClusterId;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -230,7 +231,8 @@ class OwnClientsTlsTest {
                         cluster.upstream().bootstrapServers(),
                         Optional::empty,
                         Optional.of(owners.of("main")),
-                        new CredentialsOwners()));
+                        new CredentialsOwners(),
+                        new ProxiedClusterId()));
     }
 
     private void writeProperties(String... more) throws IOException {

@@ -28,6 +28,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.kafka.common.message.ApiVersionsRequestData;
+import org.apache.kafka.common.message.SaslHandshakeRequestData;
+import org.apache.kafka.common.message.SaslHandshakeResponseData;
 import org.apache.kafka.common.protocol.ApiMessage;
 
 /**
@@ -82,6 +84,21 @@ public record BrokerCheck(String name, Optional<BrokerTlsSettings> tls, Duration
      */
     public List<CheckResult> each(List<HostPort> brokers, ApiMessage request, short version) throws TlsFileException {
         return run(brokers, fromFiles(), request, version, BrokerCheck::all);
+    }
+
+    /**
+     * Returns the SASL mechanisms of a broker: none if it needs no login, and empty if it does not respond. Asks for a
+     * mechanism that does not exist, to which a broker responds with those that it has.
+     */
+    public Optional<List<String>> saslMechanisms(HostPort broker) {
+        var request = new SaslHandshakeRequestData().setMechanism("NONE");
+        try {
+            return each(List.of(broker), request, (short) 1).get(0) instanceof Responded responded
+                    ? Optional.of(((SaslHandshakeResponseData) responded.response()).mechanisms())
+                    : Optional.empty();
+        } catch (TlsFileException e) {
+            return Optional.empty();
+        }
     }
 
     /** Returns the result of each broker with the keys that a running relay uses, which may differ from the files. */

@@ -1,7 +1,9 @@
 package dev.topoxy.filters.client;
 
+import dev.topoxy.core.address.HostPort;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.clients.CommonClientConfigs;
 
 /**
@@ -45,12 +47,20 @@ public final class ClientRecovery {
      */
     public void searchForBrokers(Map<String, ?> settings) {
         checkCredentials(settings);
-        access.clusterOf(settings)
-                .ifPresent(cluster -> cluster.startSearch(server -> {
-                    Map<String, Object> all = new ClientFactory(access).properties(settings);
-                    all.putAll(ClusterInUse.SEARCH_SETTINGS);
-                    return PluginClasses.during(access.plugins(), all, () -> ClusterInUse.ask(server, all));
-                }));
+        access.clusterOf(settings).ifPresent(cluster -> cluster.startSearch(server -> ask(server, settings)));
+    }
+
+    /** See {@link ClusterInUse#isProxiedCluster}. */
+    boolean isProxiedCluster(String clusterId) {
+        return access.inUse()
+                .map(cluster -> cluster.isProxiedCluster(clusterId, server -> ask(server, Map.of())))
+                .orElse(true);
+    }
+
+    private Optional<ClusterInUse.Answer> ask(HostPort server, Map<String, ?> settings) {
+        Map<String, Object> all = new ClientFactory(access).properties(settings);
+        all.putAll(ClusterInUse.SEARCH_SETTINGS);
+        return PluginClasses.during(access.plugins(), all, () -> ClusterInUse.ask(server, all));
     }
 
     /**
@@ -71,9 +81,11 @@ public final class ClientRecovery {
         credentialsCheck().ifPresent(check -> check.requestIfChanged(() -> probe(settings)));
     }
 
-    /** Reports that the brokers have another cluster id than before, which changes the {@link #generation}. */
-    public void clusterReplaced() {
-        access.inUse().ifPresent(ClusterInUse::replaced);
+    /** Like {@link #checkCredentials}. The future completes when a client may try the credentials again. */
+    CompletableFuture<Void> awaitUsableCredentials(Map<String, ?> settings) {
+        return credentialsCheck()
+                .map(check -> check.requestAndAwait(probe(settings)))
+                .orElseGet(() -> CompletableFuture.completedFuture(null));
     }
 
     private Optional<CredentialsCheck> credentialsCheck() {

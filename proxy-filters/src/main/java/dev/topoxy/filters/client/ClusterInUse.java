@@ -17,7 +17,6 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -61,7 +60,8 @@ public final class ClusterInUse {
     private final Optional<BrokerTlsOwners.OfCluster> tls;
     private final CredentialsOwners credentials;
     private final Map<Credentials, CredentialsCheck> checks = new ConcurrentHashMap<>();
-    private final AtomicInteger replacements = new AtomicInteger();
+    private final ProxiedClusterId id;
+    private final SaslRequirement sasl;
     private final BrokerAddresses brokerAddresses = new BrokerAddresses();
     private final AtomicBoolean isSearching = new AtomicBoolean();
     private volatile long nextSearchNanos = System.nanoTime();
@@ -87,16 +87,27 @@ public final class ClusterInUse {
             List<HostPort> servers,
             Supplier<Optional<AddressBook>> relay,
             Optional<BrokerTlsOwners.OfCluster> tls,
-            CredentialsOwners credentials) {
+            CredentialsOwners credentials,
+            ProxiedClusterId id) {
+        this.id = id;
         this.credentials = credentials;
         this.tls = tls;
         this.servers = List.copyOf(servers);
         this.relay = relay;
+        sasl = new SaslRequirement(this.servers);
         chosen = servers.size() == 1 ? this.servers : null;
     }
 
     public ClusterInUse(List<HostPort> servers, Supplier<Optional<AddressBook>> relay) {
-        this(servers, relay, Optional.empty(), new CredentialsOwners());
+        this(servers, relay, Optional.empty(), new CredentialsOwners(), new ProxiedClusterId());
+    }
+
+    ProxiedClusterId id() {
+        return id;
+    }
+
+    SaslRequirement sasl() {
+        return sasl;
     }
 
     /** Returns the TLS that the proxy keeps up to date for a key, if any. May read its files. */
@@ -131,14 +142,25 @@ public final class ClusterInUse {
 
     /** See {@link ClientRecovery#generation}. */
     int generation() {
-        return replacements.get()
+        return id.replacements()
                 + addresses()
                         .map(book -> book.generation() + brokerAddresses.countMoves(book))
                         .orElse(0);
     }
 
-    void replaced() {
-        replacements.incrementAndGet();
+    /**
+     * Returns whether an id that one of Topoxy's own clients has received is that of the proxied cluster. Such a client
+     * may use a broker's old address, but only a bootstrap server can lead to another cluster. May block to ask them.
+     */
+    boolean isProxiedCluster(String reported, Function<HostPort, Optional<Answer>> ask) {
+        return id.get().equals(Optional.of(reported))
+                || addresses()
+                        .flatMap(AddressBook::knownClusterId)
+                        .map(reported::equals)
+                        .orElse(true)
+                || servers.stream()
+                        .flatMap(server -> ask.apply(server).stream())
+                        .anyMatch(answer -> answer.clusterId.equals(reported));
     }
 
     /**

@@ -86,6 +86,7 @@ final class CredentialsCheck {
     private @Nullable Rejections rejections;
 
     private @Nullable Brokers requested;
+    private CompletableFuture<Void> notRejected = new CompletableFuture<>();
     private boolean isRunning;
     private long nextCheckNanos;
     private volatile long nextLookAtFilesNanos;
@@ -110,6 +111,12 @@ final class CredentialsCheck {
     synchronized void request(Brokers brokers) {
         requested = brokers;
         startIfDue();
+    }
+
+    /** Like {@link #request}. The future completes after the next check that leaves the credentials out of a backoff. */
+    synchronized CompletableFuture<Void> requestAndAwait(Brokers brokers) {
+        request(brokers);
+        return notRejected;
     }
 
     private synchronized void startIfDue() {
@@ -244,6 +251,10 @@ final class CredentialsCheck {
         nextCheckNanos = nanoTime.getAsLong() + PAUSE.toNanos();
         if (repeats) {
             requested = brokers;
+        }
+        if (rejections == null || !repeats) {
+            notRejected.complete(null);
+            notRejected = new CompletableFuture<>();
         }
         afterPause.execute(this::startIfDue);
     }

@@ -88,6 +88,21 @@ public record KafkaAccess(
         return new ClientRecovery(this);
     }
 
+    /** Returns the owner of the cluster's id. Outside of a running proxy, each call returns a new one. */
+    public ProxiedClusterId clusterId() {
+        return inUse.map(ClusterInUse::id).orElseGet(ProxiedClusterId::new);
+    }
+
+    /**
+     * Returns whether the brokers require SASL although this access has no login. Empty if that is unknown, as it is
+     * outside of a running proxy. May block to ask the brokers.
+     */
+    public Optional<Boolean> lacksLogin() {
+        return login.isPresent()
+                ? Optional.of(false)
+                : inUse.flatMap(cluster -> cluster.sasl().find(tls));
+    }
+
     /** Returns the cluster that a client must follow. Empty if its settings name other bootstrap servers. */
     Optional<ClusterInUse> clusterOf(Map<String, ?> settings) {
         Object named = settings.get(CommonClientConfigs.BOOTSTRAP_SERVERS_CONFIG);

@@ -189,9 +189,4 @@ public final class TopologyDescriptionFilters implements Feature {
     long nanoTime() {
         return nanoTime.getAsLong();
     }
-
-    @Override
-    public void clusterIdReported(String clusterId) {
-        service.history().ifPresent(history -> history.learnClusterId(clusterId));
-    }
 }

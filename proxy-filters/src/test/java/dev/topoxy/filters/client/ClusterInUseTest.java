@@ -199,6 +199,34 @@ class ClusterInUseTest {
     }
 
     @Test
+    void only_a_bootstrap_server_can_show_that_the_cluster_has_a_new_id() {
+        relayLearns("a");
+
+        assertThat(cluster.isProxiedCluster("ours", server -> Optional.empty())).isTrue();
+        assertThat(cluster.isProxiedCluster("other", server -> Optional.empty()))
+                .isFalse();
+        assertThat(cluster.isProxiedCluster("other", server -> Optional.of(answer("ours", "b"))))
+                .isFalse();
+        assertThat(cluster.isProxiedCluster("other", server -> Optional.of(answer("other", "a"))))
+                .isTrue();
+    }
+
+    @Test
+    void a_new_cluster_id_replaces_the_clients_and_a_later_store_is_told_at_once() {
+        int before = access.recovery().generation();
+        access.clusterId().report("first");
+        List<String> told = new ArrayList<>();
+        access.clusterId().tell(told::add);
+        access.clusterId().report("first");
+        assertThat(access.recovery().generation()).isEqualTo(before);
+
+        access.clusterId().report("second");
+
+        assertThat(access.recovery().generation()).isNotEqualTo(before);
+        assertThat(told).containsExactly("first", "second");
+    }
+
+    @Test
     void clients_with_other_bootstrap_servers_are_left_alone() {
         applicationReaches(PRIMARY, BOOTSTRAP);
 

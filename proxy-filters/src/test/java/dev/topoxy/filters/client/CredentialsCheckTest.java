@@ -105,6 +105,20 @@ class CredentialsCheckTest {
     }
 
     @Test
+    void a_client_waits_while_the_password_is_rejected_but_not_for_an_outage() throws IOException {
+        waitUntil(check.requestAndAwait(brokers)::isDone);
+
+        brokers.accept("new");
+        var usable = check.requestAndAwait(brokers);
+        awaitChecks(3);
+        assertThat(usable).isNotDone();
+
+        Files.writeString(file, "new");
+        waitUntil(usable::isDone);
+        assertThat(passwordInUse()).contains("new");
+    }
+
+    @Test
     void one_failure_is_followed_up_until_the_file_is_right_also_across_an_outage() throws IOException {
         brokers.accept("newer");
         check.request(brokers);

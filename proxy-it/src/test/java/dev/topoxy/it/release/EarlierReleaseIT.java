@@ -105,6 +105,38 @@ class EarlierReleaseIT {
     }
 
     @Test
+    void the_default_store_of_a_gateway_opens_after_an_upgrade_in_place() throws Exception {
+        String group = "upgrade-default";
+        String listen = "127.0.0.1:" + FreePorts.consecutive(ProxyProcess.PORTS);
+        List<String> options = List.of("--bootstrap-servers=" + cluster.bootstrap(), "--listen=" + listen);
+        cluster.createTopics(1, group);
+        Coordinators.awaitReady(cluster);
+        ProxyProcess.install(Path.of(System.getProperty(EARLIER)), directory);
+        try (ProxyProcess proxy = ProxyProcess.start(
+                Optional.of(directory), options, Map.of("TOPOXY_TOPOLOGY_PLUGIN", ""), listen, log(currentAdmin))) {
+            try (RawClient client = RawClient.connect(proxy.bootstrap())) {
+                RawMember member = RawMember.of(client, group, "member");
+                obey(member, member.join(group), "v1");
+                await("the description", () -> {
+                    obey(member, member.confirm(List.of()), "v1");
+                    assertThat(String.valueOf(client.describeGroup(group).topologyDescription()))
+                            .contains("v1");
+                });
+                member.leave();
+            }
+
+            proxy.stop();
+            ProxyProcess.install(Workspace.distribution(), directory);
+            proxy.restart();
+
+            try (RawClient client = RawClient.connect(proxy.bootstrap())) {
+                assertThat(String.valueOf(client.describeGroup(group).topologyDescription()))
+                        .contains("v1");
+            }
+        }
+    }
+
+    @Test
     void both_serve_one_group_with_a_plugin_that_was_compiled_against_the_earlier_release() throws Exception {
         Path build = Path.of(System.getProperty(EARLIER));
         Path plugins = Files.createDirectory(directory.resolve("plugins"));

@@ -9,6 +9,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.topoxy.app.cli.Command;
 import dev.topoxy.app.cli.CommandException;
 import dev.topoxy.app.testkit.FreePorts;
+import dev.topoxy.testkit.broker.BrokerSasl;
 import dev.topoxy.testkit.broker.ClusterSpec;
 import dev.topoxy.testkit.broker.Coordinators;
 import dev.topoxy.testkit.broker.KafkaArtifacts;
@@ -32,6 +33,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.common.message.DeleteGroupsRequestData;
+import org.apache.kafka.common.message.MetadataRequestData;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -59,10 +62,7 @@ class DefaultStoreIT {
 
     @BeforeEach
     void install() throws IOException {
-        Path distribution = Workspace.distribution();
-        Path bin = Files.createDirectory(home.resolve("bin"));
-        Files.copy(distribution.resolve("bin/topoxy"), bin.resolve("topoxy"), StandardCopyOption.COPY_ATTRIBUTES);
-        Files.createSymbolicLink(home.resolve("lib"), distribution.resolve("lib"));
+        ProxyProcess.install(Workspace.distribution(), home);
         Files.writeString(home.resolve("topology.txt"), TOPOLOGY);
     }
 
@@ -159,6 +159,61 @@ class DefaultStoreIT {
 
             awaitDescription("default-pushed", "default-pushed-in");
             assertThat(run("describe", "default-published")).contains("published-out");
+        }
+    }
+
+    /** The gateway has no credentials for these brokers, so the client's own request reveals the cluster id. */
+    @Test
+    void the_first_requests_after_a_start_wait_for_the_store() throws Exception {
+        String group = "default-first";
+        KafkaCluster secured =
+                SharedBrokers.of(ClusterSpec.of(KafkaArtifacts.V4_3).withSasl(BrokerSasl.withAdmin()));
+        try (ProxyProcess proxy = start(secured.bootstrap(), admin)) {
+            try (RawClient client = logIn(proxy)) {
+                client.call(new MetadataRequestData(), 12);
+                joinAndPush(secured, client, group).leave();
+            }
+
+            proxy.stop();
+            proxy.restart();
+            try (RawClient client = logIn(proxy)) {
+                assertThat(String.valueOf(client.describeGroup(group).topologyDescription()))
+                        .contains(group + "-in");
+            }
+
+            proxy.stop();
+            proxy.restart();
+            try (RawClient client = logIn(proxy)) {
+                client.call(new DeleteGroupsRequestData().setGroupsNames(List.of(group)), 2);
+                awaitStore(admin);
+                await().untilAsserted(() ->
+                        assertThat(home.resolve("data/main")).isDirectoryNotContaining("glob:**/" + group + "-*.json"));
+            }
+        }
+    }
+
+    private static RawClient logIn(ProxyProcess proxy) throws IOException {
+        RawClient client = RawClient.connect(proxy.bootstrap());
+        client.apiVersions(3);
+        assertThat(client.login("admin", "admin-secret").errorCode()).isZero();
+        return client;
+    }
+
+    @Test
+    void an_upgraded_directory_is_served_although_its_cluster_id_cannot_be_written() throws Exception {
+        Path directory = home.resolve("data/main");
+        try (ProxyProcess proxy = start(admin)) {
+            awaitStore(admin);
+            publish("default-full");
+            proxy.stop();
+            // Release 0.9.0 recorded no id. As on a full disk, it can be written neither in place nor by a rename.
+            Files.delete(directory.resolve(".cluster-id"));
+            Files.createSymbolicLink(directory.resolve(".cluster-id"), home.resolve("missing/id"));
+            Files.createDirectories(directory.resolve(".cluster-id.tmp/obstacle"));
+            proxy.restart();
+
+            awaitDescription("default-full", "published-out");
+            assertThat(get(admin, "/readyz")).contains("degraded", "writes fail");
         }
     }
 

@@ -12,6 +12,7 @@ import dev.topoxy.core.sasl.LoginSettings;
 import dev.topoxy.core.tls.Secret;
 import dev.topoxy.filters.client.ClusterInUse;
 import dev.topoxy.filters.client.KafkaAccess;
+import dev.topoxy.filters.client.ProxiedClusterId;
 import dev.topoxy.filters.testkit.LogLines;
 import dev.topoxy.monitor.observe.query.AdminConnection;
 import dev.topoxy.monitor.observe.query.AdminQueries;
@@ -71,7 +72,11 @@ class RotatedPasswordIT {
             KafkaAccess access = KafkaAccess.plain(cluster.bootstrap())
                     .withLogin(new LoginSettings.Password(MECHANISM, "topoxy", Secret.fromFile(file)))
                     .following(new ClusterInUse(
-                            List.of(HostPort.parse(cluster.bootstrap())), Optional::empty, Optional.empty(), owners));
+                            List.of(HostPort.parse(cluster.bootstrap())),
+                            Optional::empty,
+                            Optional.empty(),
+                            owners,
+                            new ProxiedClusterId()));
             owners.lease("own clients", access.login().orElseThrow());
             connection.configure(Optional.of(access));
             var queries = new AdminQueries(connection);

@@ -10,7 +10,6 @@ import dev.topoxy.filters.description.store.HistoryStore;
 import dev.topoxy.filters.testkit.ScriptedConnection;
 import dev.topoxy.filters.testkit.StreamsGroup;
 import dev.topoxy.filters.testkit.StubBroker;
-import dev.topoxy.filters.testkit.TestConnection;
 import dev.topoxy.filters.testkit.TestServices;
 import dev.topoxy.filters.testkit.VirtualTime;
 import dev.topoxy.monitor.ClusterModel;
@@ -101,13 +100,11 @@ class NewVersionInFleetTest {
     private ClusterModel start(Mode mode) {
         VirtualTime.VirtualProcess process = time.newProcess();
         processes.add(process);
-        ClusterModel proxy = TestModel.on(process.runner())
+        return TestModel.on(process.runner())
                 .mode(mode)
                 .descriptions(TestServices.of(TestAdapters.of(store), time::nanoTime))
                 .fleet(fleet.connectorOf(process))
                 .start();
-        proxy.clusterIdReported(TestConnection.CLUSTER_ID);
-        return proxy;
     }
 
     /** Returns a minute after the member of the second version has joined. */

@@ -2,7 +2,6 @@ package dev.topoxy.monitor.replay;
 
 import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.filters.support.TaskRunner;
-import dev.topoxy.filters.testkit.TestConnection;
 import dev.topoxy.filters.testkit.VirtualTime.VirtualProcess;
 import dev.topoxy.monitor.ClusterModel;
 import dev.topoxy.monitor.model.expectation.DeclaredLimits;
@@ -95,7 +94,6 @@ final class ReplayedProxy {
                         .norms(norms(tape.recording()))
                         .backlog(backlogShare))
                 .start();
-        model.clusterIdReported(TestConnection.CLUSTER_ID);
         neighbour.filter(any -> mode != Mode.VIEWER).ifPresent(other -> other.runAt(number, model));
     }
 

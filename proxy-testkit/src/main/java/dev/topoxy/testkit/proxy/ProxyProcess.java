@@ -6,7 +6,9 @@ import dev.topoxy.testkit.process.Workspace;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -87,6 +89,18 @@ public final class ProxyProcess implements ProxyUnderTest {
 
         proxy.awaitAccepting();
         return proxy;
+    }
+
+    /** Installs a distribution in a directory of its own, or replaces the one there. Its {@code data} is kept. */
+    public static void install(Path distribution, Path home) throws IOException {
+        Path bin = Files.createDirectories(home.resolve("bin"));
+        Files.copy(
+                distribution.resolve("bin/topoxy"),
+                bin.resolve("topoxy"),
+                StandardCopyOption.COPY_ATTRIBUTES,
+                StandardCopyOption.REPLACE_EXISTING);
+        Files.deleteIfExists(home.resolve("lib"));
+        Files.createSymbolicLink(home.resolve("lib"), distribution.resolve("lib"));
     }
 
     private ChildJvm launch() {

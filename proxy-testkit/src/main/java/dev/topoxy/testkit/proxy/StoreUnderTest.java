@@ -144,7 +144,7 @@ public final class StoreUnderTest implements AutoCloseable {
 
     /** Reports the cluster id as the relay does. */
     public void clusterIdReported(String clusterId) {
-        store.learnClusterId(clusterId);
+        store.cluster().learnId(clusterId);
     }
 
     public int groups() {

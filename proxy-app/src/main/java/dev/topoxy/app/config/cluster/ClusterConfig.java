@@ -24,6 +24,8 @@ import java.util.Optional;
  *     assignment
  * @param topologyDescription empty if topology descriptions are disabled
  * @param hasDefaultStore whether the user has not chosen a description store
+ * @param hasDefaultFileStore whether that default is the {@code file} store, and the user has not chosen its directory
+ *     either. Each cluster id then has a directory of its own.
  * @param topologyChanges which changed topologies may be deployed
  * @param openLineage the data catalog to which topology descriptions are sent, if any
  * @param monitors whether applications are monitored. If not, telemetry, queries and discovery are off too.
@@ -43,6 +45,7 @@ public record ClusterConfig(
         boolean repairs,
         Optional<TopologyDescriptionSettings> topologyDescription,
         boolean hasDefaultStore,
+        boolean hasDefaultFileStore,
         TopologyChangeSettings topologyChanges,
         Optional<OpenLineageSettings> openLineage,
         boolean monitors,
@@ -105,6 +108,7 @@ public record ClusterConfig(
                 repairs,
                 topologyDescription,
                 hasDefaultStore,
+                hasDefaultFileStore,
                 topologyChanges,
                 openLineage,
                 monitors,
@@ -117,6 +121,7 @@ public record ClusterConfig(
 
     /** Returns the settings of the description store or plugin, unless descriptions are disabled. */
     public Optional<ServiceSetup> serviceSetup() {
-        return topologyDescription.map(settings -> new ServiceSetup(access, settings, openLineage));
+        return topologyDescription.map(
+                settings -> new ServiceSetup(access, settings, openLineage, hasDefaultFileStore));
     }
 }

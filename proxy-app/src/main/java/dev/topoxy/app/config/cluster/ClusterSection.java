@@ -288,6 +288,7 @@ public final class ClusterSection {
                 repairs,
                 descriptions,
                 store.isDefault(),
+                StoreConfig.isDefaultFileStore(topology, TopologySection.PLUGIN_CONFIG, store),
                 changes,
                 openLineage,
                 monitors,

@@ -71,9 +71,6 @@ final class StoreConfig {
             Path fallback = topology.resolve(Path.of("data", cluster));
             String directory = written.getOrDefault(FileTopologyStore.DIRECTORY, fallback.toString());
             config.put(FileTopologyStore.DIRECTORY, resolve(topology, directory.strip()));
-            if (store.isDefault() && !written.containsKey(FileTopologyStore.DIRECTORY)) {
-                config.put(FileTopologyStore.DEFAULT_FOR, access.bootstrapServers());
-            }
         }
         // ClusterConfig.defaultStoreProblem checks a directory that the user has not asked for.
         boolean checksFiles = topology.checksFiles() && !(store.isDefault() && plugin.equals(BuiltInStores.FILE));
@@ -86,6 +83,14 @@ final class StoreConfig {
             topology.error(setting, String.valueOf(e.getMessage()));
             return config;
         }
+    }
+
+    /** Returns whether the user has chosen neither the {@code file} store nor its directory. */
+    static boolean isDefaultFileStore(
+            SectionReader topology, ConfigKey<Map<String, String>> setting, StoreChoice store) {
+        boolean hasDirectory = topology.node(setting.name()).orElse(null) instanceof ConfigNode.Mapping mapping
+                && mapping.entries().containsKey(FileTopologyStore.DIRECTORY);
+        return store.isDefault() && store.plugin().equals(BuiltInStores.FILE) && !hasDirectory;
     }
 
     private static String withoutUnit(

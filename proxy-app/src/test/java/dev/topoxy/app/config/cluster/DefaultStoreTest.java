@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.topoxy.app.config.ConfigLoader;
 import dev.topoxy.app.config.InvalidConfigException;
-import dev.topoxy.filters.description.store.FileTopologyStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
@@ -64,19 +63,17 @@ class DefaultStoreTest {
 
     @Test
     void only_a_store_that_nobody_has_chosen_belongs_to_a_cluster_id() throws Exception {
-        assertThat(storeConfig("")).containsEntry(FileTopologyStore.DEFAULT_FOR, "b:9092");
-        assertThat(storeConfig(FILE)).containsOnlyKeys("directory");
-        assertThat(storeConfig(", topology.description: {plugin.config: {directory: here}}"))
-                .containsOnlyKeys("directory");
-        assertThatThrownBy(() -> storeConfig(", topology.description: {plugin.config: {default.for: b}}"))
-                .hasMessageContaining("is not a setting");
+        assertThat(isDefaultFileStore("gateway", "")).isTrue();
+        assertThat(isDefaultFileStore("gateway", ", topology.description: {plugin.config: {history: 3}}"))
+                .isTrue();
+        assertThat(isDefaultFileStore("gateway", FILE)).isFalse();
+        assertThat(isDefaultFileStore("gateway", ", topology.description: {plugin.config: {directory: here}}"))
+                .isFalse();
+        assertThat(isDefaultFileStore("sidecar", "")).isFalse();
     }
 
-    private Map<String, String> storeConfig(String more) throws InvalidConfigException {
-        return load("gateway", "", "b:9092", more)
-                .topologyDescription()
-                .orElseThrow()
-                .pluginConfig();
+    private boolean isDefaultFileStore(String mode, String more) throws InvalidConfigException {
+        return load(mode, "", "b:9092", more).serviceSetup().orElseThrow().isDefaultFileStore();
     }
 
     @Test

@@ -3,7 +3,6 @@ package dev.topoxy.filters.description.plugin;
 import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.filters.description.RefreshMode;
 import dev.topoxy.filters.description.lineage.LineageExporter;
-import dev.topoxy.filters.description.store.BuiltInStores;
 import dev.topoxy.filters.description.store.HistoryStore;
 import dev.topoxy.filters.description.store.kafka.KafkaTopologyStore;
 import dev.topoxy.filters.support.HttpWorker;
@@ -172,7 +171,7 @@ public final class PluginReloader implements AutoCloseable {
     private void load(ServiceSetup setup, StartPolicy policy, CompletionStage<?> listening) throws PluginLoadException {
         String name = setup.settings().plugin();
         var loader = new PluginLoader(setup.settings());
-        Optional<HistoryStore> builtIn = BuiltInStores.create(name, setup.cluster(), storeShare);
+        Optional<HistoryStore> builtIn = setup.createBuiltInStore(storeShare);
         if (builtIn.isPresent()) {
             if (policy == StartPolicy.RETRY && builtIn.get() instanceof KafkaTopologyStore kafka) {
                 kafka.connectAfter(listening);

@@ -1,9 +1,12 @@
 package dev.topoxy.filters.description.plugin;
 
+import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.filters.client.KafkaAccess;
 import dev.topoxy.filters.description.TopologyDescriptionSettings;
 import dev.topoxy.filters.description.lineage.OpenLineageSettings;
 import dev.topoxy.filters.description.store.BuiltInStores;
+import dev.topoxy.filters.description.store.DefaultFileStore;
+import dev.topoxy.filters.description.store.HistoryStore;
 import java.util.Optional;
 
 /**
@@ -12,9 +15,26 @@ import java.util.Optional;
  *
  * @param cluster how to reach the cluster, for a description store that keeps its data in the cluster
  * @param openLineage the data catalog that gets each stored description; empty if there is none
+ * @param isDefaultFileStore whether the user has chosen neither the {@code file} store nor its directory
  */
 public record ServiceSetup(
-        KafkaAccess cluster, TopologyDescriptionSettings settings, Optional<OpenLineageSettings> openLineage) {
+        KafkaAccess cluster,
+        TopologyDescriptionSettings settings,
+        Optional<OpenLineageSettings> openLineage,
+        boolean isDefaultFileStore) {
+
+    /** Creates the setup of a store or plugin that the user has chosen. */
+    public ServiceSetup(
+            KafkaAccess cluster, TopologyDescriptionSettings settings, Optional<OpenLineageSettings> openLineage) {
+        this(cluster, settings, openLineage, false);
+    }
+
+    /** Creates the store without configuring it. Returns empty for a plugin. */
+    Optional<HistoryStore> createBuiltInStore(HeapShare share) {
+        return isDefaultFileStore
+                ? Optional.of(new DefaultFileStore(share, cluster.bootstrapServers()))
+                : BuiltInStores.create(settings.plugin(), cluster, share);
+    }
 
     /**
      * Returns the setup of the {@code kafka} description store that keeps a copy of the plugin's descriptions, if a
@@ -41,6 +61,8 @@ public record ServiceSetup(
         return settings.plugin().equals(other.settings.plugin())
                 && settings.pluginsDirectory().equals(other.settings.pluginsDirectory())
                 && settings.pluginConfig().equals(other.settings.pluginConfig())
+                && isDefaultFileStore == other.isDefaultFileStore
+                && (!isDefaultFileStore || cluster.bootstrapServers().equals(other.cluster.bootstrapServers()))
                 && (!settings.plugin().equals(BuiltInStores.KAFKA) || cluster.equals(other.cluster));
     }
 

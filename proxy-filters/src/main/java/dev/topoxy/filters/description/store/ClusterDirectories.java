@@ -1,16 +1,12 @@
 package dev.topoxy.filters.description.store;
 
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -26,48 +22,22 @@ record ClusterDirectories(Path first, String bootstrapServers) {
 
     private static final Logger log = LoggerFactory.getLogger(ClusterDirectories.class);
 
-    private static final String ID_FILE = ".cluster-id";
     private static final String SERVERS_FILE = ".bootstrap-servers";
 
     /** Opens the cluster's directory, which is created if there is none. Blocks. */
     DocumentDirectory open(String clusterId) throws IOException {
         Path directory = find(clusterId);
         DocumentDirectory opened = DocumentDirectory.open(directory);
-        try {
-            addServers(directory);
-            assign(directory, clusterId);
-            warnIfInContainer(directory, fileSystemOf(directory));
-            return opened;
-        } catch (IOException e) {
-            opened.close();
-            throw e;
-        }
-    }
-
-    /** Records all servers that have led to the cluster, so that 0.9.0 finds the directory after a rollback. */
-    private void addServers(Path directory) throws IOException {
-        String recorded = read(directory, SERVERS_FILE);
-        String all = Stream.of((recorded + "," + bootstrapServers).split(",", -1))
-                .filter(server -> !server.isEmpty())
-                .distinct()
-                .collect(Collectors.joining(","));
-        if (!all.equals(recorded)) {
-            Files.writeString(directory.resolve(SERVERS_FILE), all + "\n");
-        }
-    }
-
-    /** Records that a directory belongs to a cluster. */
-    static void assign(Path directory, String clusterId) throws IOException {
-        if (!read(directory, ID_FILE).equals(clusterId)) {
-            Files.writeString(directory.resolve(ID_FILE), clusterId + "\n");
-        }
+        opened.assign(clusterId);
+        warnIfInContainer(directory, fileSystemOf(directory));
+        return opened;
     }
 
     private Path find(String clusterId) throws IOException {
         if (Files.isDirectory(parent())) {
             try (DirectoryStream<Path> all = Files.newDirectoryStream(parent(), this::isCandidate)) {
                 for (Path directory : all) {
-                    if (read(directory, ID_FILE).equals(clusterId)) {
+                    if (read(directory, DocumentDirectory.CLUSTER_ID).equals(clusterId)) {
                         return directory;
                     }
                 }
@@ -86,12 +56,12 @@ record ClusterDirectories(Path first, String bootstrapServers) {
 
     private boolean isCandidate(Path path) {
         return path.toString().replaceFirst("@\\d+$", "").equals(first.toString())
-                && Files.isReadable(path.resolve(ID_FILE));
+                && Files.isReadable(path.resolve(DocumentDirectory.CLUSTER_ID));
     }
 
     private boolean isTaken(Path directory) throws IOException {
         String servers = read(directory, SERVERS_FILE);
-        return !read(directory, ID_FILE).isEmpty()
+        return !read(directory, DocumentDirectory.CLUSTER_ID).isEmpty()
                 || (!servers.isEmpty()
                         && Collections.disjoint(List.of(servers.split(",")), List.of(bootstrapServers.split(","))));
     }
@@ -115,12 +85,7 @@ record ClusterDirectories(Path first, String bootstrapServers) {
         }
     }
 
-    /** Returns the text of a file, or an empty string if the file does not exist. */
     private static String read(Path directory, String file) throws IOException {
-        try {
-            return new String(Files.readAllBytes(directory.resolve(file)), StandardCharsets.UTF_8).strip();
-        } catch (NoSuchFileException e) {
-            return "";
-        }
+        return DocumentDirectory.readText(directory.resolve(file));
     }
 }

@@ -117,6 +117,11 @@ final class DirectoryAccess implements AutoCloseable {
         return hangs() ? Optional.of(HANGS + ". Check the volume of " + directory.path()) : writeOutage.reason();
     }
 
+    /** See {@link DocumentDirectory#assign}. */
+    void assign(String clusterId) {
+        directory.assign(clusterId);
+    }
+
     boolean hasUnreadable() {
         return directory.hasUnreadable();
     }

@@ -16,7 +16,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Checks every two seconds whether the directory of the {@code file} description store, or a group's file in it, was
  * removed. The proxy decides from an in-memory index whether to ask a group for its topology description. Without this
- * check, the index would still list a group whose file is gone, and the group would not be asked again.
+ * check, the index would still list a group whose file is gone, and the group would not be asked again. Also records
+ * a cluster id that no write has recorded yet.
  */
 final class DirectoryWatch implements AutoCloseable {
 
@@ -53,10 +54,11 @@ final class DirectoryWatch implements AutoCloseable {
                         .collect(Collectors.toSet()));
                 checkedChange = change;
             }
+            directory.change(DocumentDirectory::recordClusterId);
         } catch (IOException | RuntimeException e) {
             warnings.warn(
                     "unusable",
-                    "Cannot use the directory of the description store. Topoxy will retry: {}",
+                    "Cannot check or update the directory of the description store. Topoxy will retry: {}",
                     e.toString());
         }
     }

@@ -2,10 +2,12 @@ package dev.topoxy.filters.description.store;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.FileAlreadyExistsException;
@@ -23,6 +25,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -31,7 +34,7 @@ import org.slf4j.LoggerFactory;
  * group's topology descriptions. Only one description store at a time can open the directory.
  *
  * <p>Writes are atomic, and the file is on disk when a write returns. Calls for different groups may run concurrently,
- * but calls for the same group must not. All methods block.
+ * but calls for the same group must not. Methods block, unless they say otherwise.
  */
 final class DocumentDirectory implements AutoCloseable {
 
@@ -42,6 +45,9 @@ final class DocumentDirectory implements AutoCloseable {
      */
     private static final long MAX_FILE_BYTES = 64 << 20;
 
+    /** The file that names the cluster whose descriptions the directory has. */
+    static final String CLUSTER_ID = ".cluster-id";
+
     private static final String UNFINISHED = ".tmp";
     private static final String DAMAGED = ".damaged";
     private static final String WRITE_TEST = ".write-test";
@@ -50,6 +56,10 @@ final class DocumentDirectory implements AutoCloseable {
     private DirectoryLock lock;
     private boolean closed;
 
+    /** The cluster id that is known to be on the disk. */
+    private @Nullable String recordedClusterId;
+
+    private volatile @Nullable String clusterId;
     private volatile boolean hasUnreadable;
 
     private DocumentDirectory(Path directory, DirectoryLock lock) {
@@ -107,11 +117,47 @@ final class DocumentDirectory implements AutoCloseable {
         return directory;
     }
 
+    /**
+     * Assigns the directory to a cluster. Does not block, and needs no free space: the id is recorded ahead of the next
+     * write, so a full disk does not hide what is stored.
+     */
+    void assign(String id) {
+        clusterId = id;
+    }
+
+    /** Records the {@linkplain #assign assigned} cluster id, if the disk does not have it yet. */
+    synchronized void recordClusterId() throws IOException {
+        String id = clusterId;
+        if (closed || id == null || id.equals(recordedClusterId)) {
+            return;
+        }
+        if (!readText(directory.resolve(CLUSTER_ID)).equals(id)) {
+            replace(directory.resolve(CLUSTER_ID), out -> out.write((id + "\n").getBytes(StandardCharsets.UTF_8)));
+        }
+        recordedClusterId = id;
+    }
+
+    /** Returns the text of a small file, or an empty string if the file does not exist. */
+    static String readText(Path file) throws IOException {
+        try {
+            return new String(Files.readAllBytes(file), StandardCharsets.UTF_8).strip();
+        } catch (NoSuchFileException e) {
+            return "";
+        }
+    }
+
+    /** Makes sure that new data goes to a directory that is locked, and that no other cluster can take for its own. */
+    void prepareWrite() throws IOException {
+        restore();
+        recordClusterId();
+    }
+
     /** Creates and locks the directory again if it was removed. */
     synchronized void restore() throws IOException {
         if (!closed && !lock.isHeld()) {
             lock.close();
             lock = createAndLock(directory);
+            recordedClusterId = null;
             log.warn(
                     "{} was removed or replaced. Created it again. Topoxy will request missing topology descriptions"
                             + " from running applications.",
@@ -151,13 +197,16 @@ final class DocumentDirectory implements AutoCloseable {
 
     /** Replaces the group's document. If this fails, the previous document is kept. */
     void write(GroupDocument document) throws IOException {
-        restore();
-        Path file = file(document.groupId());
+        prepareWrite();
+        replace(file(document.groupId()), out -> GroupDocumentJson.write(document, out));
+    }
+
+    private void replace(Path file, Content content) throws IOException {
         Path unfinished = directory.resolve(file.getFileName() + UNFINISHED);
         try {
             Files.deleteIfExists(unfinished);
             try (FileChannel channel = openForWriting(unfinished, StandardOpenOption.CREATE_NEW)) {
-                GroupDocumentJson.write(document, Channels.newOutputStream(channel));
+                content.writeTo(Channels.newOutputStream(channel));
                 channel.force(true);
             }
             Files.move(unfinished, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
@@ -170,6 +219,7 @@ final class DocumentDirectory implements AutoCloseable {
 
     /** Writes a file of at least this size, and deletes it. */
     void testWrite(long bytes) throws IOException {
+        recordClusterId();
         Path file = directory.resolve(WRITE_TEST);
         try (FileChannel channel = openForWriting(file, StandardOpenOption.CREATE)) {
             ByteBuffer block = ByteBuffer.allocate(1024);
@@ -330,5 +380,10 @@ final class DocumentDirectory implements AutoCloseable {
     public synchronized void close() throws IOException {
         closed = true;
         lock.close();
+    }
+
+    @FunctionalInterface
+    private interface Content {
+        void writeTo(OutputStream out) throws IOException;
     }
 }

@@ -1,9 +1,6 @@
 package dev.topoxy.filters.description.store;
 
 import dev.topoxy.core.limit.HeapShare;
-import dev.topoxy.filters.support.Backoff;
-import dev.topoxy.filters.support.TaskQueue;
-import dev.topoxy.filters.support.TaskRunner;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.AccessDeniedException;
@@ -12,7 +9,6 @@ import java.nio.file.FileSystemException;
 import java.nio.file.InvalidPathException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Map;
@@ -21,7 +17,6 @@ import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.config.ConfigDef;
@@ -35,22 +30,12 @@ import org.slf4j.LoggerFactory;
  * The {@code file} description store: keeps the topology descriptions of each group as one readable JSON file in a
  * directory. This store suits a single proxy whose descriptions must survive restarts.
  *
- * <p>If the user has chosen this store, {@link #configure} opens the directory or fails. As a gateway's default, the store
- * belongs to one cluster id and must not keep traffic down. It then opens that cluster's directory in the background once
- * it knows the id, and retries until that works.
+ * <p>{@link #configure} opens the directory, or fails.
  */
-public final class FileTopologyStore extends HistoryStore {
+public sealed class FileTopologyStore extends HistoryStore permits DefaultFileStore {
 
     /** Directory of the files. Created if it does not exist. */
     public static final String DIRECTORY = "directory";
-
-    /**
-     * Makes this the default store, whose {@link #DIRECTORY} is only the first of the {@link ClusterDirectories}. The value
-     * is the cluster's bootstrap servers. Users cannot set this.
-     */
-    public static final String DEFAULT_FOR = "default.for";
-
-    private static final Backoff BACKOFF = Backoff.of(1_000, 15_000, 0.2);
 
     private static final Logger log = LoggerFactory.getLogger(FileTopologyStore.class);
 
@@ -69,17 +54,10 @@ public final class FileTopologyStore extends HistoryStore {
                     Importance.HIGH,
                     "Directory for the files. It is created if it does not exist.");
 
-    private final TaskQueue background = TaskRunner.SYSTEM.newQueue("store-open");
     private final CompletableFuture<Void> loaded = new CompletableFuture<>();
-    private final AtomicReference<@Nullable String> clusterId = new AtomicReference<>();
     private final GroupRecords timelines = new GroupRecordFiles(this, "timelines");
     private final GroupRecords checkpoints = new GroupRecordFiles(this, "checkpoints");
 
-    private volatile Map<String, ?> configs = Map.of();
-    private volatile Optional<ClusterDirectories> defaults = Optional.empty();
-    private volatile String whyNotLoaded =
-            "it belongs to a cluster id, which the brokers have reported neither to Topoxy nor to a client yet";
-    private volatile boolean isClusterReplaced;
     private volatile boolean hasOmitted;
     private volatile @Nullable DirectoryAccess access;
     private volatile @Nullable DirectoryWatch watch;
@@ -95,7 +73,7 @@ public final class FileTopologyStore extends HistoryStore {
                         Path.of(new AbstractConfig(DEFINITION, config, false).getString(DIRECTORY)));
                 return Map.of();
             } catch (IOException | InvalidPathException e) {
-                return Map.of(DIRECTORY, "'" + config.get(DIRECTORY) + "' " + reason(e) + OTHER_STORES);
+                return Map.of(DIRECTORY, "'" + config.get(DIRECTORY) + "' " + explainUnusable(e));
             }
         });
     }
@@ -105,78 +83,35 @@ public final class FileTopologyStore extends HistoryStore {
     }
 
     /**
-     * Opens the directory, unless this is the default store.
+     * Opens the directory.
      *
      * @throws ConfigException if the directory cannot be used
      */
     @Override
     public void configure(Map<String, ?> configs) {
         String path = new AbstractConfig(DEFINITION, configs, false).getString(DIRECTORY);
-        this.configs = configs;
         super.configure(configs);
         try {
-            if (configs.get(DEFAULT_FOR) instanceof String servers) {
-                defaults = Optional.of(new ClusterDirectories(Path.of(path).toAbsolutePath(), servers));
-                log.info("The description store opens when the brokers report their cluster id to Topoxy or a client");
-            } else {
-                load(DocumentDirectory.open(Path.of(path)));
-            }
+            start(Path.of(path));
         } catch (IOException | InvalidPathException e) {
-            throw new ConfigException(DIRECTORY, path, reason(e) + OTHER_STORES);
+            throw new ConfigException(DIRECTORY, path, explainUnusable(e));
         }
     }
 
-    @Override
-    public void learnClusterId(String reported) {
-        String before = clusterId.getAndSet(reported);
-        if (reported.equals(before)) {
-            return;
-        }
-        if (defaults.isEmpty()) {
-            // A later gateway may find this directory among those of its default store.
-            background.execute(() -> {
-                var unused = done(() -> access().write(0, open -> ClusterDirectories.assign(open.path(), reported)));
-            });
-        } else if (before == null) {
-            whyNotLoaded =
-                    "it is still opening its directory in " + defaults.get().parent();
-            background.execute(() -> openDefault(defaults.orElseThrow(), reported, 0));
-        } else {
-            isClusterReplaced = true;
-        }
+    void start(Path directory) throws IOException {
+        load(DocumentDirectory.open(directory));
     }
 
-    /** Returns whether this is the default store, and no broker has reported a cluster id to it. */
-    public boolean lacksClusterId() {
-        return defaults.isPresent() && clusterId.get() == null;
-    }
-
-    /** Returns whether this is the default store, and its cluster has been replaced. It is then unavailable for good. */
-    public boolean isClusterReplaced() {
-        return isClusterReplaced;
-    }
-
-    private void openDefault(ClusterDirectories directories, String id, int attempt) {
-        try {
-            DocumentDirectory opened = directories.open(id);
-            // Starts the sweeps anew, because running groups could not renew their leases so far.
-            super.configure(configs);
-            load(opened);
-        } catch (IOException | RuntimeException e) {
-            whyNotLoaded = "its directory in " + directories.parent() + " " + reason(e) + OTHER_STORES;
-            if (attempt == 0) {
-                log.warn("Relaying traffic without topology descriptions, and retrying. {}", outage().orElse(""));
-            }
-            background.schedule(
-                    Duration.ofMillis(BACKOFF.delayMs(attempt)), () -> openDefault(directories, id, attempt + 1));
-        }
-        if (background.isClosed()) {
-            close();
-        }
+    /**
+     * Tells the store the id of the proxied cluster. The directory records it, because a later gateway may find the
+     * directory among those of its default store. Does not block.
+     */
+    public void learnClusterId(String id) {
+        access().assign(id);
     }
 
     /** Builds the in-memory index of the groups that have a file. Closes the directory if that fails. */
-    private void load(DocumentDirectory opened) throws IOException {
+    final void load(DocumentDirectory opened) throws IOException {
         try {
             registerAll(opened);
         } catch (IOException | RuntimeException e) {
@@ -210,6 +145,11 @@ public final class FileTopologyStore extends HistoryStore {
         });
     }
 
+    /** Returns why a directory cannot be opened and what to do, as the rest of a sentence about it. */
+    static String explainUnusable(Exception e) {
+        return reason(e) + OTHER_STORES;
+    }
+
     private static String reason(Exception e) {
         if (e instanceof FileAlreadyExistsException) {
             return "is a file: set a directory";
@@ -238,10 +178,16 @@ public final class FileTopologyStore extends HistoryStore {
 
     @Override
     public Optional<String> outage() {
-        Optional<String> problem =
-                isLoaded() ? Optional.ofNullable(access).flatMap(DirectoryAccess::problem) : Optional.of(whyNotLoaded);
-        return (isClusterReplaced ? Optional.of("the cluster has a new id") : problem)
-                .map(reason -> "The file store is unavailable, because " + reason + ".");
+        return problem().map(reason -> "The file store is unavailable, because " + reason + ".");
+    }
+
+    Optional<String> problem() {
+        return Optional.ofNullable(access).flatMap(DirectoryAccess::problem);
+    }
+
+    /** Returns whether the directory may be used. */
+    boolean isOpen() {
+        return isLoaded();
     }
 
     @Override
@@ -315,10 +261,10 @@ public final class FileTopologyStore extends HistoryStore {
         return Optional.of(checkpoints);
     }
 
-    /** Returns the access to the directory. Throws if it is not open, or belongs to a cluster that has been replaced. */
+    /** Returns the access to the directory. Throws unless it {@link #isOpen}. */
     DirectoryAccess access() {
         DirectoryAccess opened = access;
-        if (opened == null || isClusterReplaced) {
+        if (opened == null || !isOpen()) {
             throw DescriptionStoreException.unavailable();
         }
         return opened;
@@ -327,7 +273,6 @@ public final class FileTopologyStore extends HistoryStore {
     @Override
     public void close() {
         super.close();
-        background.close();
         Optional.ofNullable(watch).ifPresent(DirectoryWatch::close);
         DirectoryAccess opened = access;
         if (opened != null) {

@@ -33,7 +33,7 @@ final class GroupRecordFiles implements GroupRecords {
 
     @Override
     public boolean isLoaded() {
-        return store.isLoaded() && !store.isClusterReplaced();
+        return store.isOpen();
     }
 
     /** Returns false, because the directory is locked against other proxies. */
@@ -70,7 +70,7 @@ final class GroupRecordFiles implements GroupRecords {
     @Override
     public synchronized long write(String groupId, byte[] value) throws IOException {
         store.access().write(value.length, parent -> {
-            parent.restore();
+            parent.prepareWrite();
             Files.createDirectories(parent.path().resolve(name));
             Path unfinished = file(parent, groupId, ".tmp");
             Files.deleteIfExists(unfinished);

@@ -145,6 +145,11 @@ public abstract class HistoryStore implements TopologyHistory, Configurable, Aut
     public void configure(Map<String, ?> configs) {
         limits = new HistoryLimits(new AbstractConfig(DEFINITION, configs, false).getInt(HISTORY));
         settings = StoreSettings.of(configs);
+        restartSweeps();
+    }
+
+    /** Schedules the removal of expired groups as if the store had just started. */
+    final void restartSweeps() {
         int configuration = configurations.incrementAndGet();
         sweepLater(configuration);
         // This proxy may not live until a regular sweep. But a group may only be silent because no proxy has run, so an
@@ -525,12 +530,21 @@ public abstract class HistoryStore implements TopologyHistory, Configurable, Aut
      */
     final <T extends @Nullable Object> CompletableFuture<T> inTurn(
             String groupId, Object argument, Supplier<CompletableFuture<T>> operation) {
-        if (!isLoaded() && outage().isPresent()) {
+        CompletableFuture<Void> admitted = admission();
+        if (admitted.isCompletedExceptionally()) {
             return CompletableFuture.failedFuture(DescriptionStoreException.unavailable());
         }
         return backlog.run(
                 Math.max(MIN_WAITING_BYTES, HeapSize.of(List.of(groupId, argument))),
-                () -> turns.submit(groupId, () -> ready().thenCompose(any -> operation.get())));
+                () -> turns.submit(
+                        groupId, () -> admitted.thenCompose(any -> ready()).thenCompose(any -> operation.get())));
+    }
+
+    /** Returns a future that fails if a new operation should not wait until the store is {@link #ready}. */
+    CompletableFuture<Void> admission() {
+        return !isLoaded() && outage().isPresent()
+                ? CompletableFuture.failedFuture(DescriptionStoreException.unavailable())
+                : CompletableFuture.completedFuture(null);
     }
 
     /** Schedules the periodic removal of expired groups, until the store is closed or configured again. */

@@ -98,12 +98,6 @@ public interface TopologyHistory {
     }
 
     /**
-     * Tells the description store the id of the proxied cluster. The id matters if several clusters share the store.
-     * Does not block.
-     */
-    default void learnClusterId(String clusterId) {}
-
-    /**
      * Returns the descriptions of a group, newest first. May block while they are read.
      *
      * @throws java.util.concurrent.CompletionException if the descriptions cannot be read

@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.Uuid;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -40,20 +41,23 @@ class DefaultFileStoreTest {
         stores.forEach(FileTopologyStore::close);
     }
 
-    private FileTopologyStore configure(Map<String, String> configs) {
-        var store = new FileTopologyStore(HeapShare.unlimited());
+    private <T extends FileTopologyStore> T configure(T store, String directory) {
         stores.add(store);
-        store.configure(configs);
+        store.configure(Map.of("directory", data.resolve(directory).toString()));
         return store;
     }
 
-    private FileTopologyStore start(String servers) {
-        return configure(Map.of("directory", data.resolve("main").toString(), FileTopologyStore.DEFAULT_FOR, servers));
+    private FileTopologyStore choose(String directory) {
+        return configure(new FileTopologyStore(HeapShare.unlimited()), directory);
     }
 
-    private FileTopologyStore restart(String servers, String clusterId) {
+    private DefaultFileStore start(String servers) {
+        return configure(new DefaultFileStore(HeapShare.unlimited(), servers), "main");
+    }
+
+    private DefaultFileStore restart(String servers, String clusterId) {
         stop();
-        FileTopologyStore store = start(servers);
+        DefaultFileStore store = start(servers);
         store.learnClusterId(clusterId);
         await().until(store::isLoaded);
         return store;
@@ -65,8 +69,7 @@ class DefaultFileStoreTest {
 
     /** Writes a directory as release 0.9.0 did: with the bootstrap servers, and without a cluster id. */
     private void writeReleased(String name, String servers, String group) throws IOException {
-        FileTopologyStore store =
-                configure(Map.of("directory", data.resolve(name).toString()));
+        FileTopologyStore store = choose(name);
         push(store, group).join();
         store.timelines().orElseThrow().write(group, new byte[] {1});
         store.close();
@@ -105,24 +108,86 @@ class DefaultFileStoreTest {
         assertThat(restart("other:9092", "created-again").groups()).isEmpty();
     }
 
+    /** Release 0.10.0 recorded the id and the servers. On a full disk, it could leave the file for the id empty. */
     @Test
-    void a_rollback_to_release_0_9_0_finds_the_servers_of_each_directory() throws IOException {
-        writeReleased("main", "a:9092,b:9092", "of-a");
+    void each_directory_of_release_0_10_0_goes_to_the_cluster_with_its_id() throws IOException {
+        writeReleased("main", "a:9092", "of-a");
+        writeReleased("main@2", "a:9092,b:9092", "of-b");
+        writeReleased("main@3", "c:9092", "of-c");
+        Files.writeString(data.resolve("main/.cluster-id"), "A\n");
+        Files.writeString(data.resolve("main@2/.cluster-id"), "B\n");
+        Files.writeString(data.resolve("main@3/.cluster-id"), "");
 
-        restart("a:9092", "A");
-        restart("other:9092", "B");
+        assertThat(restart("a:9092", "B").groups()).containsExactly("of-b");
+        assertThat(restart("b:9092", "A").groups()).containsExactly("of-a");
+        assertThat(restart("a:9092", "new").groups()).isEmpty();
+        assertThat(restart("c:9092", "C").groups()).containsExactly("of-c");
+    }
 
-        assertThat(data.resolve("main/.bootstrap-servers")).hasContent("a:9092,b:9092");
-        assertThat(data.resolve("main@2/.bootstrap-servers")).hasContent("other:9092");
+    @Test
+    void a_directory_that_cannot_record_its_cluster_is_read_but_gets_no_new_data() throws IOException {
+        writeReleased("main", "a:9092", "of-a");
+        Path obstacle = Files.createDirectories(data.resolve("main/.cluster-id.tmp/obstacle"));
 
-        restart("c:9092", "A");
-        assertThat(data.resolve("main/.bootstrap-servers")).hasContent("a:9092,b:9092,c:9092");
+        DefaultFileStore store = restart("a:9092", "A");
+
+        assertThat(store.load("of-a", ID).join()).isNotNull();
+        assertThat(store.timelines().orElseThrow().read("of-a")).isPresent();
+        assertThat(store.outage()).get().asString().contains("writes fail");
+        assertThat(push(store, "new")).isCompletedExceptionally();
+
+        Files.delete(obstacle);
+        await().until(() -> store.outage().isEmpty());
+        assertThat(restart("a:9092", "B").groups()).isEmpty();
+    }
+
+    @Test
+    void a_directory_that_is_removed_and_created_again_still_belongs_to_its_cluster() throws IOException {
+        DefaultFileStore store = restart("a:9092", "A");
+        Files.move(data.resolve("main"), data.resolve("removed"));
+
+        push(store, "of-a").join();
+
+        assertThat(restart("a:9092", "B").groups()).isEmpty();
+        assertThat(restart("a:9092", "A").groups()).containsExactly("of-a");
+    }
+
+    @Test
+    void the_first_operations_wait_until_the_directory_is_open() {
+        DefaultFileStore before = restart("a:9092", "A");
+        push(before, "read").join();
+        push(before, "deleted").join();
+        stop();
+        DefaultFileStore store = start("a:9092");
+
+        var read = store.load("read", ID);
+        CompletableFuture<Void> deletion = store.remove("deleted");
+        store.learnClusterId("A");
+
+        assertThat(read.join()).isNotNull();
+        deletion.join();
+        assertThat(store.groups()).containsExactly("read");
+    }
+
+    @Test
+    void operations_fail_and_are_not_run_later_if_the_directory_cannot_be_opened() {
+        FileTopologyStore other = choose("main");
+        push(other, "kept").join();
+        DefaultFileStore store = start("a:9092");
+
+        CompletableFuture<Void> deletion = store.remove("kept");
+        store.learnClusterId("A");
+
+        assertThatThrownBy(deletion::join).hasCauseInstanceOf(DescriptionStoreException.class);
+        assertThat(store.remove("kept")).isCompletedExceptionally();
+        other.close();
+        await().until(store::isLoaded);
+        assertThat(store.load("kept", ID).join()).isNotNull();
     }
 
     @Test
     void the_directory_of_a_chosen_store_is_not_taken_for_another_cluster() {
-        FileTopologyStore chosen =
-                configure(Map.of("directory", data.resolve("main").toString()));
+        FileTopologyStore chosen = choose("main");
         chosen.learnClusterId("A");
         push(chosen, "of-a").join();
         await().untilAsserted(() -> assertThat(data.resolve("main/.cluster-id")).hasContent("A"));
@@ -136,17 +201,20 @@ class DefaultFileStoreTest {
         push(restart("a:9092", "A"), "of-a").join();
         stop();
 
-        FileTopologyStore store = start("a:9092");
+        DefaultFileStore store = start("a:9092");
 
         assertThat(store.groups()).isEmpty();
         assertThat(store.isLoaded()).isFalse();
         assertThat(store.outage()).get().asString().contains("cluster id");
-        assertThat(push(store, "g")).isCompletedExceptionally();
+        CompletableFuture<Void> waiting = push(store, "g");
+        assertThat(waiting).isNotDone();
+        store.close();
+        assertThat(waiting).isCompletedExceptionally();
     }
 
     @Test
     void nothing_of_a_new_cluster_gets_into_the_directory_of_the_old_one() {
-        FileTopologyStore store = restart("a:9092", "A");
+        DefaultFileStore store = restart("a:9092", "A");
 
         store.learnClusterId("B");
 
@@ -159,15 +227,17 @@ class DefaultFileStoreTest {
 
     /** Opening a named pipe blocks, as any call does on a disk that hangs. */
     @Test
+    @Tag("long")
     @EnabledOnOs({OS.LINUX, OS.MAC})
-    void a_disk_that_hangs_at_the_start_blocks_no_caller() throws Exception {
+    void a_disk_that_hangs_at_the_start_only_delays_the_first_operations() throws Exception {
         Path pipe = Files.createDirectory(data.resolve("main")).resolve(".cluster-id");
         assumeTrue(new ProcessBuilder("mkfifo", pipe.toString()).start().waitFor() == 0, "cannot create a named pipe");
-        FileTopologyStore store = start("a:9092");
+        DefaultFileStore store = start("a:9092");
 
         store.learnClusterId("A");
 
         assertThat(store.outage()).get().asString().contains("still opening", data.toString());
+        assertThatThrownBy(push(store, "g")::join).hasCauseInstanceOf(DescriptionStoreException.class);
         assertThat(push(store, "g")).isCompletedExceptionally();
         try (var writer = Files.newOutputStream(pipe)) {
             Files.delete(pipe);

@@ -97,6 +97,7 @@ public final class AdminConnection implements AutoCloseable {
 
     private volatile Optional<KafkaAccess> access = Optional.empty();
     private volatile boolean loginRequired;
+    private volatile boolean hasSeenClient;
     private volatile @Nullable Failure failure;
 
     private volatile @Nullable Open open;
@@ -167,6 +168,7 @@ public final class AdminConnection implements AutoCloseable {
      */
     void sawClient(SecurityProtocol protocol) {
         loginRequired = protocol == SecurityProtocol.SASL_PLAINTEXT || protocol == SecurityProtocol.SASL_SSL;
+        hasSeenClient = true;
         separate.ifPresent(other -> other.sawClient(protocol));
     }
 
@@ -223,6 +225,10 @@ public final class AdminConnection implements AutoCloseable {
     }
 
     private void connect(KafkaAccess current) {
+        if (!hasSeenClient && current.lacksLogin().orElse(false)) {
+            loginRequired = true;
+            return;
+        }
         int retryTrigger = current.recovery().retryTrigger();
         try {
             if (open == null) {

@@ -4,6 +4,7 @@ import dev.topoxy.filters.client.KafkaAccess;
 import java.time.Duration;
 import java.util.Map;
 import org.apache.kafka.clients.admin.AdminClientConfig;
+import org.apache.kafka.common.KafkaException;
 
 /**
  * Creates the {@link BrokerClient}s that query real brokers, both for the discovery of applications and for
@@ -17,6 +18,9 @@ public record BrokerClientConnector(KafkaAccess access, Duration timeout) implem
 
     @Override
     public Brokers open(int maxResponseBytes) {
+        if (access.lacksLogin().orElse(false)) {
+            throw new KafkaException("the brokers require SASL");
+        }
         return access.create(
                 Map.of(), settings -> new BrokerClient(new AdminClientConfig(settings), timeout, maxResponseBytes));
     }

@@ -1,8 +1,9 @@
 package dev.topoxy.filters.description.store.kafka;
 
-import dev.topoxy.filters.client.ClusterIdQuery;
 import dev.topoxy.filters.client.KafkaAccess;
+import dev.topoxy.filters.client.ProxiedClusterId;
 import java.nio.charset.StandardCharsets;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -15,14 +16,13 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 public final class ClusterIdentity {
 
     private final KafkaAccess access;
+    private final ProxiedClusterId reportedId;
     private volatile CompletionStage<?> clientsMayStart = CompletableFuture.completedFuture(null);
-    private volatile String id = "";
-    private volatile boolean hasAsked;
-    private boolean isIdFixed;
+    private volatile Optional<String> configuredId = Optional.empty();
 
-    /** Creates a cluster whose id is not known yet. */
     public ClusterIdentity(KafkaAccess access) {
         this.access = access;
+        this.reportedId = access.clusterId();
     }
 
     public KafkaAccess access() {
@@ -41,52 +41,27 @@ public final class ClusterIdentity {
 
     /** Returns the id, or an empty string while it is unknown. */
     String id() {
-        return id;
+        return configuredId.or(reportedId::get).orElse("");
     }
 
-    /** Sets the id that the user has configured. Ids that brokers report are ignored from then on. */
-    synchronized void fixId(String configured) {
-        id = configured;
-        isIdFixed = true;
+    /** Sets the id that the user has configured, which takes the place of the {@link ProxiedClusterId}. */
+    void fixId(String configured) {
+        configuredId = Optional.of(configured);
     }
 
-    /**
-     * Sets the id that a broker has reported, unless the user has configured an id. The reported id changes if the
-     * cluster is replaced. Does not block.
-     */
-    public synchronized void learnId(String reported) {
-        if (!isIdFixed) {
-            if (!id.isEmpty() && !id.equals(reported)) {
-                access.recovery().clusterReplaced();
-            }
-            id = reported;
-        }
-    }
-
-    /**
-     * Repeats {@link #askForId}, if that method was called before. A Topoxy process in viewer mode depends on this,
-     * because it relays no client traffic from which it could learn the id.
-     */
-    void askAgain() {
-        if (hasAsked) {
-            askForId();
-        }
-    }
-
-    /** Asks the brokers for the id once, in the background. */
-    void askForId() {
-        hasAsked = true;
-        ClusterIdQuery.start(access, this::learnId);
+    /** Passes on the id that a broker has reported to the store. Does not block. */
+    public void learnId(String reported) {
+        reportedId.report(reported);
     }
 
     /** Adds the header that names this cluster to a record that is about to be written. */
     public ProducerRecord<String, byte[]> label(ProducerRecord<String, byte[]> record) {
-        record.headers().add(TopicRecord.CLUSTER, id.getBytes(StandardCharsets.UTF_8));
+        record.headers().add(TopicRecord.CLUSTER, id().getBytes(StandardCharsets.UTF_8));
         return record;
     }
 
     /** Returns whether the record names another cluster. */
     public boolean isForeign(TopicRecord record) {
-        return record.clusterId().isPresent() && !record.clusterId().get().equals(id);
+        return record.clusterId().isPresent() && !record.clusterId().get().equals(id());
     }
 }

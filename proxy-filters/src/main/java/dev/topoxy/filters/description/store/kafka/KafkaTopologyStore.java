@@ -5,8 +5,6 @@ import dev.topoxy.core.log.LogText;
 import dev.topoxy.core.log.RateLimitedLog;
 import dev.topoxy.core.sasl.Credentials;
 import dev.topoxy.core.server.BrokerTlsOwners;
-import dev.topoxy.core.server.UpstreamSettings;
-import dev.topoxy.filters.client.ClusterIdQuery;
 import dev.topoxy.filters.client.KafkaAccess;
 import dev.topoxy.filters.description.store.GroupDocument;
 import dev.topoxy.filters.description.store.GroupRecords;
@@ -226,21 +224,9 @@ public final class KafkaTopologyStore extends HistoryStore implements TopicDocum
         return claims.map(TeamClaims::conflicts).orElse(Map.of());
     }
 
-    @Override
-    public void learnClusterId(String clusterId) {
-        cluster.learnId(clusterId);
-    }
-
-    /**
-     * Asks the proxied cluster for its id, if the topic is in a different cluster and Topoxy's own clients can connect
-     * to the proxied cluster.
-     */
-    public void askForClusterId(UpstreamSettings upstream) {
-        if (ClusterIdQuery.isPossible(cluster.access(), upstream)
-                && cluster.id().isEmpty()
-                && !topic().isInProxiedCluster()) {
-            cluster.startClient(cluster::askForId);
-        }
+    /** Returns whether the store waits for the id of the proxied cluster, which the brokers of its topic cannot tell. */
+    public boolean lacksClusterId() {
+        return cluster.id().isEmpty() && !topic().isInProxiedCluster();
     }
 
     private KeyOwnership ownership() {

@@ -305,8 +305,6 @@ public final class SharedTopic implements WritableTopic, AutoCloseable {
     }
 
     private void awaitClusterId() {
-        var retries = new RetrySchedule(UNUSABLE_BACKOFF, System::nanoTime);
-        long askAtMs = retries.failed();
         for (long waitedMs = 0; cluster.id().isEmpty() && !isClosed(); waitedMs += CLUSTER_ID_PAUSE_MS) {
             if (waitedMs > settings.startTimeoutMs()) {
                 warnings.warn(
@@ -316,10 +314,6 @@ public final class SharedTopic implements WritableTopic, AutoCloseable {
                         settings.purpose().content(),
                         settings.topic(),
                         TopicSettings.CLUSTER_ID);
-            }
-            if (waitedMs >= askAtMs) {
-                cluster.askAgain();
-                askAtMs = waitedMs + retries.failed();
             }
             pause(CLUSTER_ID_PAUSE_MS);
         }
