@@ -237,22 +237,19 @@ public final class AddressBook {
     boolean admit(String clusterId, HostPort server, HostPort ipAddress, long connectedNanos, List<HostPort> listed) {
         synchronized (nodeByPort) {
             cluster.retainOthersAt(addressesOf(nodes.entrySet().stream()));
-            // A known broker is believed when it reports that all brokers have moved. Any other server must list at
-            // least one known broker.
-            boolean hasKnownBrokers = nodes.isEmpty()
-                    || listed.isEmpty()
-                    || isBroker(server)
-                    || listed.stream().anyMatch(this::isBroker);
-            return cluster.admit(clusterId, server, ipAddress, connectedNanos, listed, hasKnownBrokers);
+            return cluster.admit(new ClusterState.Sighting(
+                    clusterId,
+                    server,
+                    bootstrapServers.contains(server),
+                    ipAddress,
+                    listed,
+                    connectedNanos,
+                    nanoTime()));
         }
     }
 
     long nanoTime() {
         return nanoClock.getAsLong();
-    }
-
-    private boolean isBroker(HostPort address) {
-        return nodes.values().stream().anyMatch(node -> node.broker.sameAs(address));
     }
 
     /** Returns how many connections have reached the known cluster. If the number grows, that cluster responds. */
@@ -293,7 +290,8 @@ public final class AddressBook {
     }
 
     /**
-     * Sets the listener that is called whenever a client is kept from a different cluster. The listener must not block.
+     * Sets the listener that is called whenever a client is kept from a different cluster that a bootstrap server leads
+     * to. The listener must not block.
      */
     public void onOtherCluster(Runnable listener) {
         otherClusterListener = listener;

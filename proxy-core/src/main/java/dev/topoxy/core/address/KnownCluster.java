@@ -1,32 +1,34 @@
 package dev.topoxy.core.address;
 
+import dev.topoxy.core.address.ClusterState.Following;
+import dev.topoxy.core.address.ClusterState.Moving;
+import dev.topoxy.core.address.ClusterState.Sighting;
+import dev.topoxy.core.address.ClusterState.Unknown;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
-import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps all clients with one Kafka cluster, even if the bootstrap servers lead to several. The first cluster whose id a
- * broker reports is called the known cluster. The proxy's port for a node id can lead to only one broker. Without this
- * class, a new client that reached a different cluster would therefore redirect the running clients to that cluster.
- * Thread-safe.
+ * Keeps all clients with one Kafka cluster, which is called the known cluster. The proxy's port for a node id can lead to
+ * only one broker, so a new client that reached another cluster would redirect the running clients there. Thread-safe.
  *
- * <p>A new client must not use a cluster that the bootstrap servers have left either, because it would not find that
- * cluster without the proxy. For example, the name of the bootstrap server is switched from cluster A to B:
+ * <p><b>A cluster is what its id says, and only a bootstrap server can lead to another one.</b> The known id is accepted
+ * at any address. A broker's address that leads to another cluster is avoided, and has no other effect.
+ *
+ * <p>A new client must not use a cluster that the bootstrap servers have left, because it would not find that cluster
+ * without the proxy. For example, the name of the bootstrap server is switched from cluster A to B:
  *
  * <ol>
  *   <li>A new client reaches B. Its connection is closed, and so are those of its retries.
@@ -34,6 +36,8 @@ import org.slf4j.LoggerFactory;
  *   <li>Once nothing of A responds, the proxy {@linkplain #forgetIfGone forgets} A, and the client's next retry makes B
  *       the known cluster. That A has no client here is not enough, because it may have some at another gateway.
  * </ol>
+ *
+ * @see ClusterState
  */
 final class KnownCluster {
 
@@ -51,37 +55,22 @@ final class KnownCluster {
      */
     private static final Duration BELIEVE = Duration.ofMinutes(5);
 
-    private static final int MAX_IP_ADDRESSES = 4096;
-
-    private record Sighting(String clusterId, List<HostPort> brokers, long nanos) {}
-
     private final String name;
     private final List<HostPort> bootstrapServers;
     private final ConnectFailures failures;
     private final LongSupplier nanoClock;
     private final Runnable search;
 
-    /** The addresses whose broker last belonged to a different cluster. Modified only with the lock held. */
-    private final Map<HostPort, Sighting> others = new ConcurrentHashMap<>();
+    /** Replaced only with the lock held. */
+    private volatile ClusterState state = new Unknown();
 
-    /** The bootstrap servers that have led to the known cluster at any time. */
-    private final Set<HostPort> serversSeenHere = new HashSet<>();
-
-    /** The IP addresses at which the known cluster has responded, with the most recent one last. */
-    private final Set<HostPort> ipAddressesSeenHere = new LinkedHashSet<>();
-
-    private volatile @Nullable String id;
-
-    /** The address of the cluster that is about to replace a forgotten one. Null while a cluster is known. */
-    private @Nullable HostPort successor;
-
-    private boolean hasSeenOther;
     private long admissions;
     private int generation;
 
     /**
      * @param name the cluster's name in the configuration
-     * @param search starts a search for the known cluster; called whenever a client is kept from another cluster
+     * @param search starts a search for the known cluster; called whenever a client is kept from the cluster that a
+     *     bootstrap server leads to
      */
     KnownCluster(
             String name,
@@ -97,7 +86,7 @@ final class KnownCluster {
     }
 
     Optional<String> id() {
-        return Optional.ofNullable(id);
+        return state instanceof Following following ? Optional.of(following.id()) : Optional.empty();
     }
 
     synchronized long admissions() {
@@ -110,105 +99,75 @@ final class KnownCluster {
 
     /** Copies the known cluster from the previous configuration of the proxy. */
     synchronized void inherit(KnownCluster earlier) {
-        id = earlier.id;
-        others.putAll(earlier.others);
-        serversSeenHere.addAll(earlier.serversSeenHere);
-        ipAddressesSeenHere.addAll(earlier.ipAddressesSeenHere);
-        hasSeenOther = earlier.hasSeenOther;
-        generation = earlier.generation;
+        state = earlier.state;
+        generation = earlier.generation();
     }
 
-    /**
-     * Returns whether a connection may be used, when it reports a cluster id for the first time.
-     *
-     * @param connectedNanos when the connection was opened
-     * @param listed the addresses of the brokers in the response
-     * @param hasKnownBrokers whether the connection's brokers can be those of the known cluster. The id alone does not
-     *     show that, because ids are copied along with configuration files.
-     */
-    synchronized boolean admit(
-            String reported,
-            HostPort server,
-            HostPort ipAddress,
-            long connectedNanos,
-            List<HostPort> listed,
-            boolean hasKnownBrokers) {
-        if (id == null || (id.equals(reported) && hasKnownBrokers)) {
-            if (successor != null) {
-                successor = null;
+    /** Returns whether a connection may be used, when it reports a cluster id for the first time. */
+    synchronized boolean admit(Sighting sighting) {
+        ClusterState before = state;
+        Sighting last = others().get(sighting.server());
+        state = before.after(sighting);
+        if (!(state instanceof Following following)) {
+            return false;
+        }
+        if (following.id().equals(sighting.clusterId())) {
+            admissions++;
+            if (before instanceof Moving) {
                 generation++;
             }
-            id = reported;
-            if (bootstrapServers.contains(server)) {
-                serversSeenHere.add(server);
-            }
-            remember(ipAddress);
-            // An older connection does not show where the address leads now.
-            others.computeIfPresent(server, (address, other) -> other.nanos - connectedNanos > 0 ? other : null);
-            admissions++;
             return true;
         }
-        Sighting before = others.put(server, new Sighting(reported, listed, nanoClock.getAsLong()));
-        if (before == null || !before.clusterId.equals(reported)) {
-            log.warn("Cluster {}: {}", name, describe(server, reported));
+        if (last == null || !last.clusterId().equals(sighting.clusterId())) {
+            log.warn("Cluster {}: {}", name, describe(sighting, following));
         }
-        if (!hasSeenOther) {
-            hasSeenOther = true;
-            generation++;
+        generation = Math.max(generation, 1);
+        if (sighting.isAtBootstrapServer()) {
+            search.run();
         }
-        search.run();
         return false;
     }
 
-    private void remember(HostPort ipAddress) {
-        ipAddressesSeenHere.remove(ipAddress);
-        ipAddressesSeenHere.add(ipAddress);
-        if (ipAddressesSeenHere.size() > MAX_IP_ADDRESSES) {
-            ipAddressesSeenHere.remove(ipAddressesSeenHere.iterator().next());
-        }
-    }
-
     /** See {@link AddressBook#isRepointed}. */
-    synchronized boolean isRepointed(HostPort server, List<HostPort> ipAddresses) {
-        return serversSeenHere.contains(server) && Collections.disjoint(ipAddressesSeenHere, ipAddresses);
+    boolean isRepointed(HostPort server, List<HostPort> ipAddresses) {
+        return state instanceof Following following
+                && following.bootstrapServers().contains(server)
+                && Collections.disjoint(following.ipAddresses(), ipAddresses);
     }
 
     /**
-     * Returns whether another cluster has responded at an address, or has listed it as one of its brokers. The proxy cannot
-     * ask the broker there, because it may have no credentials.
+     * Returns whether another cluster has responded at an address, or a bootstrap server has listed it as a broker of
+     * another cluster. The proxy cannot ask the broker there, because it may have no credentials.
      */
     boolean isTakenOver(HostPort address) {
-        return others.entrySet().stream()
-                .filter(other -> isSightedWithin(other.getKey(), BELIEVE))
-                .anyMatch(other -> other.getKey().equals(address)
-                        || other.getValue().brokers.contains(address));
+        return othersWithin(BELIEVE)
+                .anyMatch(other -> other.server().equals(address)
+                        || (other.isAtBootstrapServer() && other.brokers().contains(address)));
     }
 
     /**
-     * Forgets the known cluster if none of its brokers responds, but another cluster does. Returns whether it has.
+     * Forgets the known cluster if none of its brokers responds, but a bootstrap server of another cluster does. Returns
+     * whether it has.
      *
      * @param brokers the addresses that still belong to the known cluster's brokers
      * @param responding the addresses at which a broker of any cluster has responded
      */
     synchronized boolean forgetIfGone(Collection<HostPort> brokers, Collection<HostPort> responding) {
-        Optional<HostPort> next = responding.stream()
-                .filter(address -> isSightedWithin(address, BELIEVE))
-                .min(Comparator.comparingLong(this::nanosSinceSighting));
-        if (next.isEmpty() || !Collections.disjoint(brokers, responding)) {
+        Optional<HostPort> successor = othersWithin(BELIEVE)
+                .filter(other -> other.isAtBootstrapServer() && responding.contains(other.server()))
+                .max(Comparator.comparingLong(Sighting::nanos))
+                .map(Sighting::server);
+        if (successor.isEmpty() || !Collections.disjoint(brokers, responding)) {
             return false;
         }
         log.warn(
                 "Cluster {}: no broker of cluster ID {} responds, so all clients move to the cluster at {}. If that is"
                         + " the wrong cluster, correct bootstrap.servers.",
                 name,
-                id,
-                next.get());
-        id = null;
-        successor = next.get();
-        failures.responded(next.get());
-        others.clear();
-        serversSeenHere.clear();
-        ipAddressesSeenHere.clear();
+                id().orElseThrow(),
+                successor.get());
+        failures.responded(successor.get());
+        state = new Moving(successor.get());
         return true;
     }
 
@@ -217,18 +176,18 @@ final class KnownCluster {
      * different cluster come last.
      */
     synchronized List<HostPort> order(List<HostPort> servers, List<HostPort> brokers) {
-        if (successor != null) {
+        if (state instanceof Moving moving) {
             return failures.failedLast(
-                    Stream.concat(Stream.of(successor), servers.stream())
+                    Stream.concat(Stream.of(moving.successor()), bootstrapServers.stream())
                             .distinct()
                             .toList(),
                     each -> each);
         }
         Set<HostPort> all = new LinkedHashSet<>(servers);
         all.addAll(brokers);
-        List<HostPort> avoided =
-                all.stream().filter(each -> isSightedWithin(each, AVOID)).toList();
-        if (!avoided.isEmpty()) {
+        Set<HostPort> recent = othersWithin(AVOID).map(Sighting::server).collect(Collectors.toSet());
+        List<HostPort> avoided = all.stream().filter(recent::contains).toList();
+        if (!Collections.disjoint(avoided, bootstrapServers)) {
             search.run();
         }
         avoided.forEach(all::remove);
@@ -241,36 +200,41 @@ final class KnownCluster {
      * Returns whether a bootstrap server of the known cluster leads to another cluster by now. A standby that has always
      * been among the bootstrap servers does not count, or else the restart of one broker would cause a failover.
      */
-    synchronized boolean hasBeenLeft() {
-        return serversSeenHere.stream().anyMatch(this::leadsElsewhere)
-                || bootstrapServers.stream().allMatch(this::leadsElsewhere);
-    }
-
-    private boolean isSightedWithin(HostPort address, Duration time) {
-        return nanosSinceSighting(address) <= time.toNanos();
-    }
-
-    private long nanosSinceSighting(HostPort address) {
-        Sighting last = others.get(address);
-        return last == null ? Long.MAX_VALUE : nanoClock.getAsLong() - last.nanos;
+    boolean hasBeenLeft() {
+        return state instanceof Following following
+                && (following.bootstrapServers().stream().anyMatch(following.others()::containsKey)
+                        || following.others().keySet().containsAll(bootstrapServers));
     }
 
     /** Returns whether the last cluster id from this address was that of another cluster. Takes no lock. */
     boolean leadsElsewhere(HostPort address) {
-        return others.containsKey(address);
+        return others().containsKey(address);
+    }
+
+    private Map<HostPort, Sighting> others() {
+        return state instanceof Following following ? following.others() : Map.of();
+    }
+
+    private Stream<Sighting> othersWithin(Duration time) {
+        long now = nanoClock.getAsLong();
+        return others().values().stream().filter(other -> now - other.nanos() <= time.toNanos());
     }
 
     /** Forgets which addresses have led to a different cluster, except for the given addresses. */
     synchronized void retainOthersAt(Collection<HostPort> addresses) {
-        others.keySet().retainAll(addresses);
+        if (state instanceof Following following) {
+            state = following.retainingOthersAt(addresses);
+        }
     }
 
     /** Returns a problem for each of these addresses that leads to another cluster, and one more if new clients wait. */
     synchronized List<BrokerProblem> problemsAt(Collection<HostPort> addresses) {
-        List<BrokerProblem> problems = others.entrySet().stream()
-                .filter(other -> addresses.contains(other.getKey()) && isSightedWithin(other.getKey(), BELIEVE))
-                .map(other -> new BrokerProblem(
-                        BrokerProblem.Kind.OTHER_CLUSTER, describe(other.getKey(), other.getValue().clusterId)))
+        if (!(state instanceof Following following)) {
+            return List.of();
+        }
+        List<BrokerProblem> problems = othersWithin(BELIEVE)
+                .filter(other -> addresses.contains(other.server()))
+                .map(other -> new BrokerProblem(BrokerProblem.Kind.OTHER_CLUSTER, describe(other, following)))
                 .collect(Collectors.toCollection(ArrayList::new));
         if (!problems.isEmpty()
                 && hasBeenLeft()
@@ -280,9 +244,13 @@ final class KnownCluster {
         return problems;
     }
 
-    private String describe(HostPort server, String otherId) {
-        String target = otherId.equals(id) ? "other brokers with the same cluster ID " : "another cluster, with ID ";
-        return server + " leads to " + target + otherId + ". Topoxy stays with the brokers of cluster ID " + id
+    private static String describe(Sighting other, Following known) {
+        String fact = other.server() + " leads to another cluster, with ID " + other.clusterId() + ". ";
+        if (!other.isAtBootstrapServer()) {
+            return fact + "Topoxy avoids this address, which a broker of cluster ID " + known.id()
+                    + " has advertised. Unless that broker has moved, correct its advertised.listeners.";
+        }
+        return fact + "Topoxy stays with the brokers of cluster ID " + known.id()
                 + " until they are gone, and new clients wait unless a bootstrap server still leads there."
                 + " Correct bootstrap.servers or its DNS names. To move all clients instead, restart Topoxy,"
                 + " but stop all gateways that share an address before you start one.";

@@ -8,8 +8,9 @@
  * client sends any other request, the proxy looks up the broker's address and closes the connection. The client then
  * reconnects and reaches the right broker.
  *
- * <p>All ports lead to the same cluster. If the configured addresses lead to several clusters, {@code KnownCluster}
- * chooses one of them, and keeps new clients from it once the bootstrap servers have left it. Two rules decide what happens to open connections:
+ * <p>All ports lead to the same cluster, which is recognized by its id alone. If the bootstrap servers lead to several
+ * clusters, {@code KnownCluster} chooses one of them, and keeps new clients from it once the bootstrap servers have left
+ * it. Two rules decide what happens to open connections:
  *
  * <ul>
  *   <li><b>A connection that works is left alone</b>, whatever another connection has reported about its node or its

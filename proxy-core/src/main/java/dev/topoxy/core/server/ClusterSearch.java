@@ -19,8 +19,8 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * Finds out whether the known cluster is gone, when a client has been kept from another cluster. If it is, all clients
- * move to the other cluster.
+ * Finds out whether the known cluster is gone, when a bootstrap server has led a client to another cluster. If it is,
+ * all clients move to the other cluster.
  *
  * <p>If the client's retry reaches the known cluster through another bootstrap server, nothing happens. Otherwise, the
  * search sends a request on each open connection, and connects to each broker and bootstrap server. It gives up when

@@ -266,31 +266,55 @@ class KnownClusterTest {
     @Test
     void a_cluster_that_is_replaced_at_the_same_addresses_is_followed_from_the_port_of_one_node() {
         assertNewIsRejectedAt(OLD_1);
-        assertThat(isGoneIfOnlyTheseRespond(OLD_1, OLD_2)).isFalse();
+        assertThat(book.candidates(NODE_1)).startsWith(BOOTSTRAP);
         assertNewIsRejectedAt(BOOTSTRAP);
+        assertThat(isGoneIfOnlyTheseRespond(BOOTSTRAP, OLD_1, OLD_2)).isFalse();
         assertThat(book.candidates(NODE_1)).startsWith(OLD_2);
         assertNewIsRejectedAt(OLD_2);
 
-        assertThat(isGoneIfOnlyTheseRespond(OLD_1, OLD_2)).isTrue();
-        assertNewTakesOverAt(OLD_2);
+        assertThat(isGoneIfOnlyTheseRespond(BOOTSTRAP, OLD_1, OLD_2)).isTrue();
+        assertNewTakesOverAt(BOOTSTRAP);
     }
 
     @Test
-    void a_cluster_with_the_same_id_and_none_of_the_known_brokers_redirects_nobody() {
-        assertThatThrownBy(() -> respond(book, BOOTSTRAP, "old", NEW_1, NEW_2))
+    void the_same_id_is_accepted_at_once_although_all_brokers_have_new_addresses() {
+        respond(book, BOOTSTRAP, "old", NEW_1, NEW_2);
+
+        assertThat(book.brokers()).containsExactly(NEW_1, NEW_2);
+        assertThat(book.problems()).isEmpty();
+        assertThat(searches).hasValue(0);
+    }
+
+    @Test
+    void another_cluster_at_the_address_of_a_broker_never_gets_the_clients() {
+        assertNewIsRejectedAt(OLD_1);
+
+        assertThat(book.candidates(ANY_NODE)).containsExactly(BOOTSTRAP, OLD_2, OLD_1);
+        assertThat(searches).hasValue(0);
+        assertThat(isGoneIfOnlyTheseRespond(OLD_1)).isFalse();
+        assertThat(book.problems()).singleElement().asString().contains("old1:9092", "advertised.listeners");
+
+        respond(book, BOOTSTRAP, "old", NEW_1, NEW_2);
+        assertThat(book.problems()).isEmpty();
+    }
+
+    @Test
+    void what_another_cluster_lists_at_the_address_of_a_broker_does_not_end_the_known_cluster() {
+        assertThatThrownBy(() -> respond(book, OLD_1, "stranger", OLD_1, OLD_2))
                 .isInstanceOf(OtherClusterException.class);
+        assertNewIsRejectedAt(BOOTSTRAP);
 
-        assertThat(book.brokers()).containsExactly(OLD_1, OLD_2);
-        assertThat(book.problems()).first().asString().contains("kafka:9092", "same cluster ID");
+        assertThat(isGoneIfOnlyTheseRespond(BOOTSTRAP, OLD_1, OLD_2)).isFalse();
     }
 
     @Test
-    void brokers_may_move_one_by_one_or_all_at_once_if_a_known_broker_says_so() {
-        respond(book, BOOTSTRAP, "old", OLD_1, NEW_2);
-        assertThat(book.brokers()).containsExactly(OLD_1, NEW_2);
+    void a_late_response_from_the_address_of_a_broker_does_not_choose_the_next_cluster() {
+        assertNewIsRejectedAt(BOOTSTRAP);
+        assertThat(isGoneIfOnlyTheseRespond(BOOTSTRAP)).isTrue();
 
-        respond(book, OLD_1, "old", NEW_1, OLD_2);
-        assertThat(book.brokers()).containsExactly(NEW_1, OLD_2);
+        assertThatThrownBy(() -> respond(book, OLD_1, "stranger", OLD_1)).isInstanceOf(OtherClusterException.class);
+
+        assertNewTakesOverAt(BOOTSTRAP);
     }
 
     /** As when a broker of another cluster gets the IP address of a pod. */

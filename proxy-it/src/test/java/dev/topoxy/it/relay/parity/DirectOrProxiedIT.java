@@ -174,13 +174,6 @@ class DirectOrProxiedIT {
                             return next;
                         })
                         .withKafkaStore(),
-                new Fault(
-                                "the bootstrap address is switched to a cluster with the same id, and a client starts",
-                                DirectOrProxiedIT::startAfterSwitch)
-                        .withKafkaStore()
-                        .withSameClusterId()
-                        .blockedByProxyBecause(ONE_CLUSTER_PER_PORT)
-                        .reportedAs(OTHER_CLUSTER, "same cluster ID"),
                 new Fault("both clusters are bootstrap servers of a proxy with the kafka store", stage -> {
                             Front old = stage.at(OLD, stage.oldCluster());
                             // The store is already retrying. An attempt that has missed the first cluster must end.
