@@ -17,7 +17,7 @@ import java.util.Optional;
  * @param properties broker properties that override those of the test kit
  * @param sasl users, if clients must log in; the authorizer is then enabled and denies what no ACL allows
  * @param pluginJar jar to add to the class path of the brokers
- * @param advertisedListeners advertised addresses by name of extra listeners of the first node
+ * @param advertisedListeners advertised addresses by name of extra listeners, of the first node unless they have {@link #NODE_ID}
  * @param jvmArgs JVM arguments that replace those of the test kit
  * @param linked whether each node has an additional listener, {@link KafkaBroker#LINKED}, for clients that connect
  *     through a {@code FaultyLink}
@@ -33,6 +33,9 @@ public record ClusterSpec(
         Map<String, String> advertisedListeners,
         List<String> jvmArgs,
         boolean linked) {
+
+    /** Stands for the node id in an advertised address. All nodes get a listener with such an address. */
+    public static final String NODE_ID = "{node}";
 
     static final String BOUND_ADDRESS = "";
 

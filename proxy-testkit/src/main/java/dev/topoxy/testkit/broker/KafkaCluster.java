@@ -58,9 +58,11 @@ public final class KafkaCluster implements AutoCloseable {
             ports.put(KafkaBroker.LINKED, FreePorts.one());
             ports.put(KafkaBroker.LINK, FreePorts.one());
         }
-        if (nodeId == spec.nodeIds().get(0)) {
-            spec.advertisedListeners().keySet().forEach(name -> ports.put(name, FreePorts.one()));
-        }
+        spec.advertisedListeners().forEach((name, address) -> {
+            if (nodeId == spec.nodeIds().get(0) || address.contains(ClusterSpec.NODE_ID)) {
+                ports.put(name, FreePorts.one());
+            }
+        });
         return ports;
     }
 

@@ -66,9 +66,12 @@ final class ServerProperties {
             if (!name.equals(KafkaBroker.CONTROLLER)) {
                 String address = spec.advertisedListeners().getOrDefault(name, ClusterSpec.BOUND_ADDRESS);
                 boolean advertisesBoundAddress = address.equals(ClusterSpec.BOUND_ADDRESS)
-                        || nodeId != spec.nodeIds().get(0);
+                        || (nodeId != spec.nodeIds().get(0) && !address.contains(ClusterSpec.NODE_ID));
                 int ownPort = name.equals(KafkaBroker.LINKED) ? ports.getOrDefault(KafkaBroker.LINK, port) : port;
-                advertised.add(name + "://" + (advertisesBoundAddress ? "127.0.0.1:" + ownPort : address));
+                advertised.add(name + "://"
+                        + (advertisesBoundAddress
+                                ? "127.0.0.1:" + ownPort
+                                : address.replace(ClusterSpec.NODE_ID, Integer.toString(nodeId))));
             }
             boolean login = name.equals(KafkaBroker.CLIENT) && spec.sasl().isPresent();
             protocols.add(name + ":" + (login ? "SASL_PLAINTEXT" : "PLAINTEXT"));
