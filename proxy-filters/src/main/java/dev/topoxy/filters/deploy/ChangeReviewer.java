@@ -138,7 +138,7 @@ final class ChangeReviewer {
                     TopologyDescriptionIds.of(clusterId, groupId, joining).id();
             boolean hasSameTopics = running.get().id().equals(Optional.of(joiningId));
             RunningVersions members = RunningVersions.of(group);
-            return compare(allowed, groupId, joining, running.get(), call)
+            return compare(allowed, groupId, joining, running.get(), hasSameTopics, call)
                     .thenCompose(comparison ->
                             call.onEventLoop(review(comparison, members, hasSameTopics, description, call)))
                     .thenCompose(compared -> toDecision(compared, allowed, running.get(), storedDigest, call))
@@ -223,12 +223,17 @@ final class ChangeReviewer {
             String groupId,
             StreamsGroupHeartbeatRequestData.Topology joining,
             Running running,
+            boolean hasSameTopics,
             Call call) {
         return GroupQueries.partitions(call, RequiredTopics.names(joining)).thenCompose(partitions -> {
             Map<String, Integer> leftover = LeftoverTopics.of(joining, partitions, running.settings(joining));
             RequiredTopics required = new RequiredTopics(joining, partitions);
             List<Consequence> obstacles = new ArrayList<>(required.blockers());
-            obstacles.addAll(required.stalls(running.topology().map(PartialTopology::of)));
+            // Whatever their release is, the brokers treat a version with the same topics like the running one.
+            required.blockerOfSomeReleases().filter(any -> !hasSameTopics).ifPresent(obstacles::add);
+            if (KafkaRelease.mayWaitForMissingPartitions(call.connection())) {
+                obstacles.addAll(required.stalls(running.topology().map(PartialTopology::of)));
+            }
             return GroupQueries.areEmpty(call, leftover)
                     .thenApply(empty -> new VersionComparison(
                             allowed,

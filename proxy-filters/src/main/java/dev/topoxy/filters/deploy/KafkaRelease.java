@@ -1,5 +1,6 @@
 package dev.topoxy.filters.deploy;
 
+import dev.topoxy.core.filter.ClientConnection;
 import java.util.Comparator;
 import java.util.Optional;
 import java.util.regex.Matcher;
@@ -29,9 +30,29 @@ public record KafkaRelease(int major, int minor, int patch) {
                 Integer.parseInt(parts.group(1)), Integer.parseInt(parts.group(2)), Integer.parseInt(parts.group(3)));
     }
 
-    /** Like {@link #parse}, but returns empty if the text has another form. */
-    public static Optional<KafkaRelease> find(String text) {
+    /**
+     * Returns the release of the version that a Java client reports. A snapshot counts as the release that it leads to.
+     * Returns empty for any other suffix, because Confluent's builds have other numbers than Kafka.
+     */
+    public static Optional<KafkaRelease> find(String version) {
+        String text = version.replaceFirst("-SNAPSHOT$", "");
         return FORMAT.matcher(text).matches() ? Optional.of(parse(text)) : Optional.empty();
+    }
+
+    /** Returns whether the client of a connection {@linkplain #waitsForMissingPartitions waits}, or is not known not to. */
+    static boolean mayWaitForMissingPartitions(ClientConnection client) {
+        return !client.isJavaClient()
+                || find(client.softwareVersion())
+                        .map(KafkaRelease::waitsForMissingPartitions)
+                        .orElse(true);
+    }
+
+    /**
+     * Returns whether a task of this release waits for a partition that the smaller of two merged inputs lacks, with the
+     * streams protocol (KAFKA-21188).
+     */
+    public boolean waitsForMissingPartitions() {
+        return !isAtLeast(new KafkaRelease(4, 5, 0));
     }
 
     public boolean isAtLeast(KafkaRelease other) {

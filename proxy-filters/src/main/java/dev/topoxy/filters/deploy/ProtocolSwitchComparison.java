@@ -117,11 +117,16 @@ final class ProtocolSwitchComparison {
      *
      * @param description the description of the new version, if its client has sent one
      * @param reuse the consequence of using topics that an earlier version has left behind
+     * @param mayStall whether the tasks of the new version's client may wait for missing partitions
      */
-    List<Consequence> consequences(Optional<StreamsGroupTopologyDescription> description, Optional<Consequence> reuse) {
+    List<Consequence> consequences(
+            Optional<StreamsGroupTopologyDescription> description, Optional<Consequence> reuse, boolean mayStall) {
         RequiredTopics required = new RequiredTopics(joining, partitions);
         List<Consequence> consequences = new ArrayList<>(required.blockers());
-        consequences.addAll(required.stalls(Optional.empty()));
+        required.blockerOfSomeReleases().ifPresent(consequences::add);
+        if (mayStall) {
+            consequences.addAll(required.stalls(Optional.empty()));
+        }
         reuse.ifPresent(consequences::add);
         consequences.addAll(running.description()
                 .flatMap(published -> description.map(

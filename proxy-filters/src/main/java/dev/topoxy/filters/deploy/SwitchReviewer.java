@@ -143,12 +143,13 @@ final class SwitchReviewer {
             Topology joining,
             Optional<StreamsGroupTopologyDescription> after,
             Call call) {
+        boolean mayStall = KafkaRelease.mayWaitForMissingPartitions(call.connection());
         return GroupQueries.partitions(call, RequiredTopics.names(joining)).thenCompose(partitions -> {
             ProtocolSwitchComparison comparison = new ProtocolSwitchComparison(groupId, running, joining, partitions);
             Map<String, Integer> leftover = LeftoverTopics.of(joining, partitions, comparison.settings());
             return GroupQueries.areEmpty(call, leftover)
-                    .thenApplyAsync(
-                            empty -> comparison.consequences(after, LeftoverTopics.reuse(leftover.keySet(), empty)));
+                    .thenApplyAsync(empty ->
+                            comparison.consequences(after, LeftoverTopics.reuse(leftover.keySet(), empty), mayStall));
         });
     }
 

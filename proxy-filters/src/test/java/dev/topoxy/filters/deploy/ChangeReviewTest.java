@@ -8,13 +8,21 @@ import dev.topoxy.filters.description.store.ObservedHistory;
 import dev.topoxy.filters.description.store.TopologyHistory;
 import dev.topoxy.filters.testkit.LogLines;
 import dev.topoxy.filters.topology.PartialTopology;
+import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData;
+import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData.CopartitionGroup;
+import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData.Subtopology;
+import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData.TopicInfo;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatResponseData;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Checks which changes of a topology may be deployed. */
 class ChangeReviewTest extends DeploymentFixture {
@@ -84,6 +92,62 @@ class ChangeReviewTest extends DeploymentFixture {
         join(OLD.withInputs("orders", "returns"), "new");
         leave("old");
         assertThat(beat("new").memberEpoch()).isEqualTo(SimulatedCoordinator.EPOCH);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"4.4.1, false", "8.1.0-ccs, false", "4.5.0, true", "4.5.0-SNAPSHOT, true"})
+    void the_release_of_the_client_decides_whether_it_may_merge_a_smaller_input(String release, boolean isAllowed) {
+        clientVersion = release;
+        allow(TopologyChanges.ALLOW_SAFE);
+        coordinator.topics.put("returns", 2);
+        start(OLD, "old");
+
+        join(OLD.withInputs("orders", "returns"), "new");
+
+        assertThat(beat("new").errorMessage() == null).isEqualTo(isAllowed);
+    }
+
+    @Test
+    void a_version_that_only_some_brokers_refuse_is_refused_unless_all_changes_are_allowed() {
+        start(OLD, "old");
+
+        assertThat(sendAsOldClient(withJoinBesideTwoFixedSizes(OLD.join("new"))).errorMessage())
+                .contains("may fail", "4.4.0", "set topology.changes to allow");
+
+        allow(TopologyChanges.ALLOW);
+        sendAsOldClient(withJoinBesideTwoFixedSizes(OLD.join("new")));
+        leave("old");
+        assertThat(beat("new").memberEpoch()).isEqualTo(SimulatedCoordinator.EPOCH);
+    }
+
+    @Test
+    void an_application_that_only_some_brokers_run_can_deploy_changes_that_keep_its_topics() {
+        for (AppVersion version : List.of(OLD, OLD.withLocalStores("cache"))) {
+            String member = "with-" + version.localStores();
+            send(withJoinBesideTwoFixedSizes(version.join(member)));
+            describe(version, member);
+            run(Duration.ofSeconds(5), version, member);
+            describe(version, member);
+
+            assertThat(coordinator.members).contains(member);
+        }
+    }
+
+    private static StreamsGroupHeartbeatRequestData withJoinBesideTwoFixedSizes(StreamsGroupHeartbeatRequestData join) {
+        List<Subtopology> all = new ArrayList<>(join.topology().subtopologies());
+        all.get(0).setRepartitionSinkTopics(List.of("shop-by-key-repartition", "shop-a", "shop-b", "shop-c"));
+        all.add(new Subtopology()
+                .setSubtopologyId("2")
+                .setRepartitionSourceTopics(
+                        List.of(new TopicInfo().setName("shop-a"), new TopicInfo().setName("shop-b")))
+                .setCopartitionGroups(
+                        List.of(new CopartitionGroup().setRepartitionSourceTopics(List.of((short) 0, (short) 1)))));
+        all.add(new Subtopology()
+                .setSubtopologyId("3")
+                .setRepartitionSourceTopics(
+                        List.of(new TopicInfo().setName("shop-c").setPartitions(7))));
+        join.topology().setSubtopologies(all);
+        return join;
     }
 
     @Test

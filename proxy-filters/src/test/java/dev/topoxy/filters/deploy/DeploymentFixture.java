@@ -34,6 +34,7 @@ abstract class DeploymentFixture {
     final TopologyDescriptionService store = TestServices.of(plugin, () -> this.now);
     TopologyDescriptionSettings descriptionSettings = TopologyDescriptionSettings.memory();
     PushListener listener = PushListener.NONE;
+    String clientVersion = "";
     RollingDeployments deployments;
     ScriptedConnection connection;
     long now;
@@ -54,7 +55,7 @@ abstract class DeploymentFixture {
                 () -> now,
                 () -> Instant.EPOCH.plusNanos(now));
         deployments = filters.deployments;
-        connection = new ScriptedConnection(coordinator.broker, filters);
+        connection = new ScriptedConnection(coordinator.broker, filters, clientVersion);
     }
 
     static TopologyChangeSettings settings(TopologyChanges changes, Optional<KafkaRelease> minBrokerVersion) {

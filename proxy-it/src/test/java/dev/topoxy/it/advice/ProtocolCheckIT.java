@@ -112,7 +112,9 @@ class ProtocolCheckIT {
             publish(views);
 
             awaitAnswer(one, "stops", "stalled_tasks");
-            awaitAnswer(two, "stops", "partitions");
+            // Later patch levels run this one.
+            awaitAnswer(two, "unknown", "partitions");
+            assertThat(run("check-protocol", "check-fixed")).contains("releases of Kafka, it may stop");
             awaitAnswer(three, "stops", "partitions");
             assertThat(run("check-protocol", "check-merge")).contains("check-merge: would stall", "KAFKA-20887");
         }

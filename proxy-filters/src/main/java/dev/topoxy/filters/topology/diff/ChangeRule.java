@@ -70,8 +70,8 @@ public enum ChangeRule {
             REJECTED,
             "Tasks may wait forever for partitions of %s",
             "Tasks may wait forever for partitions of %d topics",
-            "Its subtopology has %3$s tasks, and the topic has partitions for only %2$s of them. With the streams protocol,"
-                    + " the other tasks process nothing, unless `max.task.idle.ms` is -1.",
+            "Its subtopology has %3$s tasks, and the topic has partitions for only %2$s of them. With the streams protocol"
+                    + " and Kafka Streams before 4.5, the other tasks process nothing, unless `max.task.idle.ms` is -1.",
             "Do not merge topics with different numbers of partitions."),
 
     // A store keeps its name, and so its changelog, but the new version expects other data in it.
@@ -352,7 +352,7 @@ public enum ChangeRule {
                     + " operators have moved.",
             "Remove the names in a separate deployment."),
 
-    /** Like {@link #LEFTOVER_RECORDS}, but the group's coordinator cannot tell whether the topic is empty. */
+    /** Like {@link #LEFTOVER_RECORDS}, but Topoxy cannot find out whether the topic is empty. */
     LEFTOVERS_UNCHECKED(
             POSSIBLE_LOSS,
             ACCEPTED,

@@ -96,7 +96,9 @@ public record Consequence(
     /** Returns whether Topoxy cannot see if the change really does this harm. */
     public boolean isGuess() {
         return rule.map(ChangeRule::harm)
-                .filter(harm -> harm == Harm.POSSIBLE_LOSS || harm == Harm.UNLIKELY_LOSS)
+                .filter(harm -> harm == Harm.POSSIBLE_LOSS
+                        || harm == Harm.UNLIKELY_LOSS
+                        || (harm == Harm.IMPOSSIBLE && severity != Severity.IMPOSSIBLE))
                 .isPresent();
     }
 

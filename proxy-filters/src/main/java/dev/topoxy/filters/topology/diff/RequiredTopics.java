@@ -3,11 +3,14 @@ package dev.topoxy.filters.topology.diff;
 import static dev.topoxy.filters.topology.diff.Consequence.name;
 
 import dev.topoxy.filters.topology.PartialTopology;
+import dev.topoxy.filters.topology.layout.FixedSizeScope;
 import dev.topoxy.filters.topology.layout.Obstacle;
 import dev.topoxy.filters.topology.layout.TaskLayout;
 import dev.topoxy.filters.topology.layout.TopologyTopics;
+import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -17,11 +20,14 @@ import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData.Subtopol
 import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData.TopicInfo;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData.Topology;
 
-/** Words the obstacles in the {@link TaskLayout} of a new version as the consequences that a review reports. */
+/**
+ * Words the obstacles in the {@link TaskLayout} of a new version as the consequences that a review reports. A version is
+ * only certain to fail if it does with each {@link FixedSizeScope}.
+ */
 public final class RequiredTopics {
 
-    private final Topology joining;
     private final Map<String, Integer> partitions;
+    private final Map<FixedSizeScope, TaskLayout> layouts = new EnumMap<>(FixedSizeScope.class);
 
     /**
      * Prepares the check of a new version's topics.
@@ -31,8 +37,10 @@ public final class RequiredTopics {
      *     topic does not exist. Topics with an unknown count are omitted.
      */
     public RequiredTopics(Topology joining, Map<String, Integer> partitions) {
-        this.joining = joining;
         this.partitions = partitions;
+        TopologyTopics topics = TopologyTopics.of(joining);
+        FixedSizeScope.relevantTo(topics, GroupType.STREAMS)
+                .forEach(scope -> layouts.put(scope, TaskLayout.of(topics, partitions, GroupType.STREAMS, scope)));
     }
 
     /** Returns the names of all topics that a new version reads, including repartition and changelog topics. */
@@ -51,13 +59,45 @@ public final class RequiredTopics {
                 subtopology.repartitionSourceTopics().stream().map(TopicInfo::name));
     }
 
-    /** Returns the reasons why the new version cannot run. */
+    /** Returns the reasons why the new version cannot run with any release of Kafka. */
     public List<Consequence> blockers() {
-        return layout(TopologyTopics.of(joining)).obstacles().stream()
+        return cannotRun() ? refusals(Objects.requireNonNull(layouts.get(FixedSizeScope.JOIN))) : List.of();
+    }
+
+    private boolean cannotRun() {
+        return layouts.values().stream().allMatch(TaskLayout::isRefused);
+    }
+
+    private static List<Consequence> refusals(TaskLayout layout) {
+        return layout.obstacles().stream()
                 .filter(Obstacle::isRefusal)
                 .map(RequiredTopics::consequenceOf)
                 .distinct()
                 .toList();
+    }
+
+    /** Returns why the new version may not run, if only some releases of Kafka refuse it. */
+    public Optional<Consequence> blockerOfSomeReleases() {
+        return layouts.entrySet().stream()
+                .filter(layout -> layout.getValue().isRefused() && !cannotRun())
+                .findFirst()
+                .map(layout ->
+                        onlyWith(layout.getKey(), refusals(layout.getValue()).get(0)));
+    }
+
+    /** Keeps the rule of the refusal, because proxies of the last release cannot read a new one. */
+    private static Consequence onlyWith(FixedSizeScope scope, Consequence refusal) {
+        String brokers = scope == FixedSizeScope.TOPOLOGY ? "such a broker" : "a later broker";
+        return new Consequence(
+                Consequence.Severity.LOSS,
+                "It may fail, depending on the brokers' release",
+                "Up to Kafka 4.4.0, a broker applies the fixed size of any repartition topic to each join of repartition"
+                        + " topics. With " + brokers + ": " + refusal.title() + ". " + refusal.reason()
+                        + "Brokers do not reveal their patch level, so check it yourself.",
+                refusal.rule(),
+                List.of(),
+                refusal.topics(),
+                Optional.empty());
     }
 
     /**
@@ -67,23 +107,18 @@ public final class RequiredTopics {
      * @param running empty unless the running version uses the streams protocol, and the broker describes it
      */
     public List<Consequence> stalls(Optional<PartialTopology> running) {
-        TaskLayout next = layout(TopologyTopics.of(joining));
-        if (next.isRefused()) {
-            return List.of();
-        }
         Set<Consequence> old = running.stream()
-                .flatMap(topology -> layout(TopologyTopics.ofSources(topology)).obstacles().stream())
+                .map(topology -> TaskLayout.of(TopologyTopics.ofSources(topology), partitions, GroupType.STREAMS))
+                .flatMap(layout -> layout.obstacles().stream())
                 .map(RequiredTopics::consequenceOf)
                 .collect(Collectors.toSet());
-        return next.obstacles().stream()
+        return layouts.values().stream()
+                .filter(layout -> !layout.isRefused())
+                .flatMap(layout -> layout.obstacles().stream())
                 .map(RequiredTopics::consequenceOf)
                 .filter(stall -> !old.contains(stall))
                 .distinct()
                 .toList();
-    }
-
-    private TaskLayout layout(TopologyTopics topology) {
-        return TaskLayout.of(topology, partitions, GroupType.STREAMS);
     }
 
     private static Consequence consequenceOf(Obstacle obstacle) {

@@ -2,6 +2,7 @@ package dev.topoxy.filters.topology.layout;
 
 import dev.topoxy.filters.support.HumanReadable;
 import dev.topoxy.filters.topology.TopicFlow;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -11,7 +12,8 @@ import org.apache.kafka.common.GroupType;
 
 /**
  * Whether an application still runs after its topics or its protocol have changed. The forecast is only certain if all
- * variants of its {@link DescribedTopology} agree. That the application runs now rules out the variants that would not.
+ * variants of its {@link DescribedTopology} agree, with each {@link FixedSizeScope} that the brokers may have. That the
+ * application runs now rules out the combinations that would not.
  */
 public sealed interface Forecast {
 
@@ -21,7 +23,7 @@ public sealed interface Forecast {
     /** The change creates an obstacle in all variants. This is one of them. */
     record Fails(Obstacle obstacle) implements Forecast {}
 
-    /** The change creates an obstacle in some variants. */
+    /** The change creates an obstacle in some variants, or with some releases of Kafka. */
     record MayFail(Obstacle obstacle) implements Forecast {}
 
     /** A fact is missing. The reason is a sentence, whose topic names are not escaped. */
@@ -30,12 +32,13 @@ public sealed interface Forecast {
     /**
      * The arguments of {@link TaskLayout#of} at one time.
      *
-     * @param tasksIdle false if {@code max.task.idle.ms} is -1, so that no task waits for records of a missing partition
+     * @param tasksIdle false if no task waits for records of a missing partition, because {@code max.task.idle.ms} is
+     *     -1 or the clients are of Kafka 4.5 or newer
      */
     record Situation(Map<String, Integer> partitions, GroupType protocol, boolean tasksIdle) {
 
-        TaskLayout layout(TopologyTopics topology) {
-            TaskLayout layout = TaskLayout.of(topology, partitions, protocol);
+        TaskLayout layout(TopologyTopics topology, FixedSizeScope scope) {
+            TaskLayout layout = TaskLayout.of(topology, partitions, protocol, scope);
             return tasksIdle || protocol == GroupType.CLASSIC ? layout : layout.withoutStalls();
         }
     }
@@ -60,10 +63,7 @@ public sealed interface Forecast {
         Forecast forecast = haveOneSize(topology, afterwards)
                 ? new Runs()
                 : topology.variants(now.partitions)
-                        .map(variants -> ofAll(
-                                hasNoticed(topology, runningTasks, now) ? running(variants, now) : variants,
-                                now,
-                                afterwards))
+                        .map(variants -> ofAll(variants, hasNoticed(topology, runningTasks, now), now, afterwards))
                         .orElse(new Unknown("Its topology has too many joins and repartition topics of which a"
                                 + " description does not show how they are sized."));
         return forecast instanceof Runs && topology.cogroupsRepartitionTopics()
@@ -101,16 +101,17 @@ public sealed interface Forecast {
                 .orElse(0);
     }
 
-    private static List<TopologyTopics> running(List<TopologyTopics> variants, Situation now) {
-        List<TopologyTopics> running =
-                variants.stream().filter(each -> !now.layout(each).isRefused()).toList();
-        return running.isEmpty() ? variants : running;
-    }
-
-    private static Forecast ofAll(List<TopologyTopics> variants, Situation now, Situation afterwards) {
-        return ofAny(variants.stream()
-                .map(each -> ofOne(now.layout(each), afterwards.layout(each)))
-                .toList());
+    private static Forecast ofAll(List<TopologyTopics> variants, boolean runsNow, Situation now, Situation afterwards) {
+        List<Forecast> possible = new ArrayList<>();
+        List<Forecast> ruledOut = new ArrayList<>();
+        for (TopologyTopics variant : variants) {
+            for (FixedSizeScope scope : FixedSizeScope.relevantTo(variant, afterwards.protocol)) {
+                TaskLayout before = now.layout(variant, scope);
+                (runsNow && before.isRefused() ? ruledOut : possible)
+                        .add(ofOne(before, afterwards.layout(variant, scope)));
+            }
+        }
+        return ofAny(possible.isEmpty() ? ruledOut : possible);
     }
 
     /** Returns the forecast for an application to which one of some forecasts applies, but it is unknown which. */

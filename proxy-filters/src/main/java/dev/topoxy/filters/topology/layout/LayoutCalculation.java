@@ -18,6 +18,7 @@ final class LayoutCalculation {
     private final TopologyTopics topology;
     private final Map<String, Integer> partitions;
     private final boolean isClassic;
+    private final FixedSizeScope scope;
 
     /** One topic for each number of partitions that the code fixes. */
     private final Map<Integer, String> fixedExamples = new HashMap<>();
@@ -28,10 +29,12 @@ final class LayoutCalculation {
     private final List<Obstacle> obstacles = new ArrayList<>();
     private final Set<String> undecided = new TreeSet<>();
 
-    LayoutCalculation(TopologyTopics topology, Map<String, Integer> partitions, GroupType protocol) {
+    LayoutCalculation(
+            TopologyTopics topology, Map<String, Integer> partitions, GroupType protocol, FixedSizeScope scope) {
         this.topology = topology;
         this.partitions = partitions;
         this.isClassic = protocol == GroupType.CLASSIC;
+        this.scope = isClassic ? FixedSizeScope.JOIN : scope;
         new TreeMap<>(topology.fixedSizes()).forEach((topic, size) -> fixedExamples.putIfAbsent(size, topic));
     }
 
@@ -85,9 +88,10 @@ final class LayoutCalculation {
         joined.stream()
                 .filter(topic -> !isFlexible(topic))
                 .forEach(topic -> deciding.put(topic, repartitionTopics.getOrDefault(topic, existing(topic))));
-        // The coordinator takes the fixed sizes of the whole topology for those of this join. Two of them show a
-        // conflict.
-        if (!isClassic && !joined.isEmpty() && repartitionTopics.keySet().containsAll(joined)) {
+        // Two of the fixed sizes are enough to show a conflict.
+        if (scope == FixedSizeScope.TOPOLOGY
+                && !joined.isEmpty()
+                && repartitionTopics.keySet().containsAll(joined)) {
             fixedExamples.entrySet().stream()
                     .limit(2)
                     .forEach(fixed -> deciding.put(fixed.getValue(), PartitionRange.of(fixed.getKey())));

@@ -29,8 +29,8 @@ public sealed interface Obstacle {
     }
 
     /**
-     * The topics that decide the size of a join differ. With the streams protocol, these include all repartition topics
-     * with a fixed size, if only repartition topics are joined.
+     * The topics that decide the size of a join differ. With {@link FixedSizeScope#TOPOLOGY}, these can include
+     * repartition topics that are not joined.
      */
     record UnequalJoin(SortedMap<String, Integer> partitions) implements Obstacle {
         @Override
@@ -52,8 +52,8 @@ public sealed interface Obstacle {
 
     /**
      * A subtopology has more tasks than one of its topics has partitions, and the further tasks wait for partitions of that
-     * topic. With the streams protocol, they wait for its records, unless {@code max.task.idle.ms} is -1. With the classic
-     * protocol, they only wait if they restore a table from it.
+     * topic. With the streams protocol, they wait for its records, unless {@code max.task.idle.ms} is -1 or the client
+     * is of Kafka 4.5 or newer. With the classic protocol, they only wait if they restore a table from it.
      *
      * @param sources all topics that the subtopology reads
      */

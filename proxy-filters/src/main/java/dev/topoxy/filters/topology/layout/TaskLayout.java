@@ -32,14 +32,20 @@ public record TaskLayout(
         Set<String> undecided) {
 
     /**
-     * Computes the layout.
+     * Computes the layout of Kafka 4.4.0.
      *
      * @param partitions the number of partitions of each topic, which is 0 if the topic does not exist. A topic whose
      *     number is unknown is left out.
      * @param protocol {@code CLASSIC} or {@code STREAMS}
      */
     public static TaskLayout of(TopologyTopics topology, Map<String, Integer> partitions, GroupType protocol) {
-        return new LayoutCalculation(topology, partitions, protocol).layout();
+        return of(topology, partitions, protocol, FixedSizeScope.TOPOLOGY);
+    }
+
+    /** Computes the layout of the releases of Kafka whose group coordinator has this scope. */
+    public static TaskLayout of(
+            TopologyTopics topology, Map<String, Integer> partitions, GroupType protocol, FixedSizeScope scope) {
+        return new LayoutCalculation(topology, partitions, protocol, scope).layout();
     }
 
     /** Returns why the task that reads a partition stalls, if it does. */

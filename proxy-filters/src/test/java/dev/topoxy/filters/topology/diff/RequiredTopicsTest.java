@@ -3,11 +3,14 @@ package dev.topoxy.filters.topology.diff;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.topoxy.filters.testkit.ClientTopology;
+import dev.topoxy.filters.testkit.UnevenTopologies;
 import dev.topoxy.filters.topology.PartialTopology;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.IntFunction;
 import java.util.function.UnaryOperator;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData;
 import org.apache.kafka.streams.StreamsBuilder;
@@ -87,6 +90,34 @@ class RequiredTopicsTest {
                         Map.of("clicks", 2, "taps", 4, BY_USER, 2)))
                 .flatMap(partitions -> new RequiredTopics(merging, partitions).stalls(Optional.empty()))
                 .isEmpty();
+    }
+
+    @Test
+    void a_join_beside_an_unrelated_fixed_size_may_fail_with_the_topics_of_another_release() {
+        var joining = ClientTopology.of("shop", UnevenTopologies.joinBesideFixedSize("shop"))
+                .joined();
+        String joined = joining.subtopologies().stream()
+                .flatMap(each -> each.repartitionSourceTopics().stream())
+                .filter(topic -> topic.partitions() == 0)
+                .findFirst()
+                .orElseThrow()
+                .name();
+        IntFunction<RequiredTopics> withSize = size -> {
+            Map<String, Integer> partitions = new HashMap<>(Map.of("shop-large", 4, "shop-small", 4, joined, size));
+            RequiredTopics.names(joining).forEach(topic -> partitions.putIfAbsent(topic, 0));
+            return new RequiredTopics(joining, partitions);
+        };
+
+        assertThat(withSize.apply(0).blockerOfSomeReleases()).isEmpty();
+        Map.of(4, "With such a broker", 3, "With a later broker").forEach((size, brokers) -> {
+            assertThat(withSize.apply(size).blockers()).isEmpty();
+            assertThat(withSize.apply(size)
+                            .blockerOfSomeReleases()
+                            .map(Consequence::sentence)
+                            .orElseThrow())
+                    .startsWith("POSSIBLE LOSS: It may fail")
+                    .contains(brokers, joined, "the topic has " + size);
+        });
     }
 
     @Test

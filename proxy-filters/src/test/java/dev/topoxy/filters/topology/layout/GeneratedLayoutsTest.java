@@ -150,7 +150,7 @@ class GeneratedLayoutsTest {
 
         private Optional<Assignment> compare(Map<String, Integer> topics, GroupType protocol) {
             Optional<Assignment> actual = kafka.assign(topics, protocol);
-            TaskLayout layout = situation(topics, protocol).layout(joined);
+            TaskLayout layout = situation(topics, protocol).layout(joined, FixedSizeScope.TOPOLOGY);
             String answer = answerOf(layout);
             count("layout " + protocol.name(), answer);
             String expected =

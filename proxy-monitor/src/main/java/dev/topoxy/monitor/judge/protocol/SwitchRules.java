@@ -176,7 +176,24 @@ public record SwitchRules(Optional<ClusterFeatures> features) {
                 .reduce((one, other) -> one.isAtLeast(other) ? other : one);
     }
 
-    /** Confluent's builds end in {@code -ccs} or {@code -ce}, and have other numbers than Kafka. */
+    /**
+     * Returns whether tasks would wait for missing partitions after the switch: one answer if the members' releases
+     * decide it, and otherwise both.
+     *
+     * @param isComplete whether these are all members that run
+     */
+    public static List<Boolean> wouldTasksIdle(List<Member> members, boolean isComplete) {
+        if (oldestClient(members)
+                .filter(KafkaRelease::waitsForMissingPartitions)
+                .isPresent()) {
+            return List.of(true);
+        }
+        return isComplete
+                        && members.stream().allMatch(member -> releaseOf(member).isPresent())
+                ? List.of(false)
+                : List.of(true, false);
+    }
+
     private static Optional<KafkaRelease> releaseOf(Member member) {
         return member.clientVersion().flatMap(KafkaRelease::find);
     }
@@ -228,7 +245,7 @@ public record SwitchRules(Optional<ClusterFeatures> features) {
             return obstacle(fails.obstacle(), STOPS, "It would ");
         }
         if (forecast instanceof Forecast.MayFail mayFail) {
-            return obstacle(mayFail.obstacle(), UNKNOWN, "Depending on its code, it may ");
+            return obstacle(mayFail.obstacle(), UNKNOWN, "Depending on its code and on the releases of Kafka, it may ");
         }
         return forecast instanceof Forecast.Unknown unknown
                 ? finding(Subject.PARTITIONS, UNKNOWN, unknown.reason())
@@ -245,7 +262,7 @@ public record SwitchRules(Optional<ClusterFeatures> features) {
                 : finding(
                         Subject.STALLED_TASKS,
                         effect,
-                        text + " Keep the classic protocol, unless it has max.task.idle.ms=-1.");
+                        text + " Keep the classic protocol, unless it has Kafka Streams 4.5 or max.task.idle.ms=-1.");
     }
 
     private static Optional<SwitchFinding> interactiveQueries(Candidate application) {

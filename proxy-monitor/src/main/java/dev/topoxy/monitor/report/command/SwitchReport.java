@@ -93,6 +93,10 @@ public final class SwitchReport {
     /** Returns empty if the topology is unknown or has a pattern. The rules report both anyway. */
     private Optional<Forecast> forecast(Verdict verdict) {
         Application application = verdict.application();
+        Membership membership = application.membership();
+        List<Boolean> tasksIdle = SwitchRules.wouldTasksIdle(
+                membership.members(),
+                whyMembersMayBeMissing(verdict, membership).isEmpty());
         return new TopicDirectory(applications)
                 .describedTopologyOf(application.name())
                 .filter(topology -> !topology.flow().hasPattern())
@@ -103,11 +107,13 @@ public final class SwitchReport {
                     Map<String, Integer> partitions = respondingBrokers()
                             .map(brokers -> brokers.topics().knownPartitionCounts(topics))
                             .orElse(Map.of());
-                    return Forecast.of(
-                            topology,
-                            verdict.isCurrent() ? application.runningTasks() : Map.of(),
-                            new Situation(partitions, GroupType.CLASSIC, true),
-                            new Situation(partitions, GroupType.STREAMS, true));
+                    return Forecast.ofAny(tasksIdle.stream()
+                            .map(idle -> Forecast.of(
+                                    topology,
+                                    verdict.isCurrent() ? application.runningTasks() : Map.of(),
+                                    new Situation(partitions, GroupType.CLASSIC, true),
+                                    new Situation(partitions, GroupType.STREAMS, idle)))
+                            .toList());
                 });
     }
 

@@ -100,6 +100,20 @@ class SwitchRulesTest {
                 .noneMatch(SwitchFinding::mayStop);
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "4.4.1, false, [true]",
+        "4.5.0, true, [false]",
+        "4.5.0-SNAPSHOT, true, [false]",
+        "4.5.0, false, '[true, false]'",
+        "8.1.0-ccs, true, '[true, false]'"
+    })
+    void the_releases_of_all_members_decide_whether_tasks_would_stall(String version, boolean isComplete, String idle) {
+        List<Member> members = List.of(member("4.5.1").build(), member(version).build());
+
+        assertThat(SwitchRules.wouldTasksIdle(members, isComplete)).hasToString(idle);
+    }
+
     @Test
     void only_an_application_with_an_endpoint_is_warned_of_wrong_lookups() {
         Member server = member("4.4.0").endpoint(Optional.of("host:80")).build();
