@@ -47,7 +47,7 @@ public enum ExampleKind {
     /** Steps with placeholders. PastedCommandsIT follows them. */
     PROCEDURE("sh", "kafka-\\S+ .* (INPUTS|FILE) .*--dry-run", "kafka-\\S+ --delete-offsets .* TOPIC"),
     /** Needs a stopped application. FollowedAdviceIT saves its offsets in this way. */
-    SAVING_OFFSETS("sh", "kafka-consumer-groups.sh --reset-offsets --to-current .*"),
+    SAVING_OFFSETS("sh", "kafka-(consumer|streams)-groups.sh --reset-offsets --to-current .*"),
     /** Run by GrownInputIT. */
     GROWN_INPUT("sh", "topoxy topic INPUT --partitions COUNT"),
     /** Run by SingleSignOnIT. */

@@ -99,8 +99,12 @@ final class Operator {
     }
 
     /** Returns the output of the command that the risk {@code offsets_expire} has in the manual. */
-    String exportOffsets() throws IOException {
-        return paste(fromManual("risks.md", "kafka-consumer-groups.sh --reset-offsets") + " --dry-run" + CONNECTION);
+    String exportOffsets(String repartitionTopic) throws IOException {
+        String tool = protocol.equals("streams") ? "kafka-streams-groups.sh" : "kafka-consumer-groups.sh";
+        String command = fromManual("risks.md", tool + " --reset-offsets")
+                .replace("INPUT", app.input)
+                .replace("REPARTITION", repartitionTopic);
+        return paste(command + " --dry-run" + CONNECTION);
     }
 
     /** Follows "Move offsets". */

@@ -46,6 +46,9 @@ final class StateFixes {
         all.put("saved_offsets_classic", operator -> new StateFixes(operator, "classic").savedOffsetsOfClassicGroup());
         all.put("saved_offsets_streams", operator -> new StateFixes(operator, "streams").savedOffsetsOfInputs());
         all.put("saved_offsets_manual", operator -> new StateFixes(operator, "streams").savedOffsetsOfAllTopics());
+        all.put(
+                "saved_offsets_manual_classic",
+                operator -> new StateFixes(operator, "classic").savedOffsetsOfAllTopics());
         all.put("skipped_records", operator -> new StateFixes(operator, "classic").skippedRecords());
         all.put("repeated_records", operator -> new StateFixes(operator, "classic").repeatedRecords());
         all.put("own_topic", operator -> new StateFixes(operator, "streams").rebuildWithOwnTopic());
@@ -75,7 +78,7 @@ final class StateFixes {
     }
 
     private void savedOffsetsOfAllTopics() throws Exception {
-        assertOffsetsAreRestored(this::appendByNewKey, operator::exportOffsets);
+        assertOffsetsAreRestored(this::appendByNewKey, () -> operator.exportOffsets(app.name + "-keyed-repartition"));
     }
 
     /** Without the offsets of its repartition topic, this store would get records twice. */
