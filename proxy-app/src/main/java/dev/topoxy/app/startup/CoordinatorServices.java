@@ -7,6 +7,8 @@ import dev.topoxy.app.metrics.MetricSource;
 import dev.topoxy.app.metrics.RepairMetrics;
 import dev.topoxy.app.metrics.TopologyMetrics;
 import dev.topoxy.filters.client.ClusterIdQuery;
+import dev.topoxy.filters.client.LeaderQuery;
+import dev.topoxy.filters.client.PartitionLeaders;
 import dev.topoxy.filters.client.ProxiedClusterId;
 import dev.topoxy.filters.coordinator.CoordinatorAssembly;
 import dev.topoxy.filters.coordinator.CoordinatorSettings;
@@ -62,6 +64,8 @@ final class CoordinatorServices implements AutoCloseable {
      * Returns empty if topology descriptions are disabled.
      */
     Optional<CoordinatorSettings> prepare(ClusterConfig config) {
+        coordinator.askLeadersWith(
+                config.upstream().sendsProxyHeader() ? PartitionLeaders.UNREACHABLE : new LeaderQuery(config.access()));
         coordinator.repairs().setEnabled(config.repairs());
         store.settle(config.serviceSetup());
         Optional<FileTopologyStore> files = builtInStore(config, FileTopologyStore.class);

@@ -29,7 +29,7 @@ public final class ClusterIdQuery {
 
     private static final Backoff BACKOFF = Backoff.of(1_000, 15_000, 0.2);
 
-    private static final Map<String, Object> SETTINGS = Map.of(
+    static final Map<String, Object> SETTINGS = Map.of(
             AdminClientConfig.RECONNECT_BACKOFF_MS_CONFIG, ASK_TIMEOUT_MS / 2,
             AdminClientConfig.RECONNECT_BACKOFF_MAX_MS_CONFIG, ASK_TIMEOUT_MS,
             AdminClientConfig.REQUEST_TIMEOUT_MS_CONFIG, ASK_TIMEOUT_MS,

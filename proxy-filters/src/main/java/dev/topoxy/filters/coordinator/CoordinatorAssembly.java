@@ -2,6 +2,7 @@ package dev.topoxy.filters.coordinator;
 
 import dev.topoxy.core.filter.Feature;
 import dev.topoxy.core.limit.HeapShare;
+import dev.topoxy.filters.client.PartitionLeaders;
 import dev.topoxy.filters.coordinator.obstacle.ConnectionObstacles;
 import dev.topoxy.filters.coordinator.obstacle.JoinObstacles;
 import dev.topoxy.filters.coordinator.repair.StreamsRepairs;
@@ -54,6 +55,7 @@ public final class CoordinatorAssembly {
     private Optional<TopologyDescriptionFilters> descriptions = Optional.empty();
     private Feature connectionObstacles = Feature.NONE;
     private Feature joinObstacles = Feature.NONE;
+    private volatile PartitionLeaders leaders = PartitionLeaders.UNREACHABLE;
 
     /** Creates a coordinator without a description store. */
     public CoordinatorAssembly(
@@ -86,6 +88,11 @@ public final class CoordinatorAssembly {
         settings.service().history().ifPresent(history -> history.keepForReviews(isReviewed));
     }
 
+    /** Sets how a review asks other brokers than the group coordinator. Also affects existing chains. */
+    public void askLeadersWith(PartitionLeaders next) {
+        leaders = next;
+    }
+
     /** Adds the observers with which a sidecar explains why it gets no description. Affects later chains. */
     public void watchForObstacles(ConnectionObstacles connections, JoinObstacles joins) {
         connectionObstacles = connections;
@@ -115,7 +122,8 @@ public final class CoordinatorAssembly {
             return Feature.inOrder(
                     List.of(repairs, groups, monitor, connectionObstacles, new DisabledDescriptionFilters()));
         }
-        Feature reviews = new DeploymentFilters(deployments, descriptions.get(), inputsOfGroup);
+        Feature reviews = new DeploymentFilters(
+                deployments, descriptions.get(), partitions -> leaders.areEmpty(partitions), inputsOfGroup);
         return Feature.inOrder(
                 List.of(repairs, groups, reviews, monitor, connectionObstacles, joinObstacles, descriptions.get()));
     }

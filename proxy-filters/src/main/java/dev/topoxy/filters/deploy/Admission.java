@@ -54,6 +54,7 @@ final class Admission {
             new RateLimitedLog(LoggerFactory.getLogger(Admission.class), Duration.ofSeconds(10));
     private final RollingDeployments deployments;
     private final PreviousDescriptions previous;
+    private final TopicContents contents;
     private final ChangeReviewer reviewer;
     private final Rejections rejections;
     private final UnreviewedJoins unreviewed;
@@ -61,11 +62,13 @@ final class Admission {
     Admission(
             RollingDeployments deployments,
             PreviousDescriptions previous,
+            TopicContents contents,
             ChangeReviewer reviewer,
             Rejections rejections,
             UnreviewedJoins unreviewed) {
         this.deployments = deployments;
         this.previous = previous;
+        this.contents = contents;
         this.reviewer = reviewer;
         this.rejections = rejections;
         this.unreviewed = unreviewed;
@@ -137,7 +140,7 @@ final class Admission {
         if (allowsOnlySafeChanges(candidate)) {
             previous.requireStorable(description);
         }
-        return GroupBeforeJoin.ask(candidate.groupId(), candidate.topology(), call)
+        return groupBeforeJoin(candidate.groupId(), candidate.topology(), call)
                 .thenCompose(group -> candidate.compareWithMembers(digest, group, deployments.nanoTime())
                         ? compareWithStore(candidate, description, digest, group, call)
                         : CompletableFuture.<Void>completedFuture(null))
@@ -153,6 +156,11 @@ final class Admission {
                     }
                     return CompletableFuture.completedFuture(null);
                 });
+    }
+
+    CompletableFuture<GroupBeforeJoin> groupBeforeJoin(
+            String groupId, StreamsGroupHeartbeatRequestData.Topology joining, Call call) {
+        return GroupBeforeJoin.ask(groupId, joining, contents, call);
     }
 
     private CompletableFuture<Void> compareWithStore(
@@ -197,14 +205,11 @@ final class Admission {
         });
     }
 
-    /** Fails if a version that nobody knows has left records, which the new one would take for its own state. */
+    /** Fails if a version that nobody knows may have left records, which the new one would take for its own state. */
     private static void requireNoAbandonedState(GroupBeforeJoin group) {
-        if (!group.abandonedTopics().isEmpty()) {
-            throw Errors.STREAMS_TOPOLOGY_DESCRIPTION_UPDATE_FAILED.exception(
-                    "Its group was deleted or has expired, and the topic "
-                            + LogText.quoted(group.abandonedTopics().get(0))
-                            + " has records of an unknown version. To discard them, see docs/risks.md#delete-a-topic.");
-        }
+        group.abandonedState().ifPresent(reason -> {
+            throw Errors.STREAMS_TOPOLOGY_DESCRIPTION_UPDATE_FAILED.exception(reason);
+        });
     }
 
     private void withoutStore(WaitingInstance candidate) {

@@ -64,13 +64,15 @@ final class ChangeReviewer {
     private static final Executor REVIEWS = newThreads(2);
 
     private final PreviousDescriptions previous;
+    private final TopicContents contents;
     private final StreamsGroups groups;
     private final SwitchReviewer switches;
 
-    ChangeReviewer(TopologyDescriptionFilters descriptions, PreviousDescriptions previous) {
+    ChangeReviewer(TopologyDescriptionFilters descriptions, PreviousDescriptions previous, TopicContents contents) {
+        this.contents = contents;
         this.previous = previous;
         this.groups = descriptions.groups();
-        this.switches = new SwitchReviewer(descriptions.service(), REVIEWS);
+        this.switches = new SwitchReviewer(descriptions.service(), contents, REVIEWS);
     }
 
     private static Executor newThreads(int count) {
@@ -218,7 +220,7 @@ final class ChangeReviewer {
     }
 
     /** Creates a comparison, after asking the broker about the partitions and contents of the new version's topics. */
-    private static CompletableFuture<VersionComparison> compare(
+    private CompletableFuture<VersionComparison> compare(
             TopologyChanges allowed,
             String groupId,
             StreamsGroupHeartbeatRequestData.Topology joining,
@@ -234,7 +236,7 @@ final class ChangeReviewer {
             if (KafkaRelease.mayWaitForMissingPartitions(call.connection())) {
                 obstacles.addAll(required.stalls(running.topology().map(PartialTopology::of)));
             }
-            return GroupQueries.areEmpty(call, leftover)
+            return contents.areEmpty(call, leftover)
                     .thenApply(empty -> new VersionComparison(
                             allowed,
                             groupId,

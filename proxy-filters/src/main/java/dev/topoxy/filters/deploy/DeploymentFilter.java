@@ -99,7 +99,8 @@ final class DeploymentFilter implements Filter<StreamsGroupHeartbeatRequestData,
         instances.find(join, call.context().clientId()).ifPresent(instance -> deployments.tagVersion(join, instance));
         CompletableFuture<Boolean> needsNoReview = hasPassedReview(join, call)
                 ? CompletableFuture.completedFuture(true)
-                : GroupBeforeJoin.ask(join.groupId(), Objects.requireNonNull(join.topology()), call)
+                : admission
+                        .groupBeforeJoin(join.groupId(), Objects.requireNonNull(join.topology()), call)
                         .handle((group, failure) -> failure == null && group.isNewApplication());
         return needsNoReview.thenCompose(isSafe -> JoinResult.send(join, call).thenCompose(result -> {
             if (passReview(join, result.response(), call) && !isSafe) {

@@ -3,6 +3,7 @@ package dev.topoxy.filters.deploy;
 import dev.topoxy.core.filter.ClientConnection;
 import dev.topoxy.core.filter.Feature;
 import dev.topoxy.core.filter.Filter;
+import dev.topoxy.filters.client.PartitionLeaders;
 import dev.topoxy.filters.description.TopologyDescriptionFilters;
 import java.util.List;
 import java.util.Set;
@@ -30,16 +31,19 @@ public final class DeploymentFilters implements Feature {
     public DeploymentFilters(
             RollingDeployments deployments,
             TopologyDescriptionFilters descriptions,
+            PartitionLeaders leaders,
             Function<String, Set<String>> inputsOfGroup) {
         this.rejectedJoins = new RejectedJoins(inputsOfGroup);
         this.deployments = deployments;
         this.descriptions = descriptions;
         this.previous = new PreviousDescriptions(descriptions);
         this.unreviewed = new UnreviewedJoins(deployments);
+        TopicContents contents = new TopicContents(leaders);
         this.admission = new Admission(
                 deployments,
                 previous,
-                new ChangeReviewer(descriptions, previous),
+                contents,
+                new ChangeReviewer(descriptions, previous, contents),
                 new Rejections(deployments, descriptions.service()),
                 unreviewed);
     }

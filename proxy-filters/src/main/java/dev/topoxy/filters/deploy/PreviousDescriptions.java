@@ -168,6 +168,7 @@ final class PreviousDescriptions {
     /** Returns the description that the broker's own plugin has of a topology. Call this on the event loop. */
     static CompletableFuture<Optional<StreamsGroupTopologyDescription>> atBroker(TopologyVersion topology, Call call) {
         return GroupQueries.describeWithDescription(call, topology.groupId())
+                .thenApply(GroupQueries::requireAnswer)
                 .thenCombine(
                         call.connection().clusterId(),
                         (group, clusterId) -> Optional.ofNullable(group.topologyDescription())
@@ -215,10 +216,21 @@ final class PreviousDescriptions {
                 .description();
     }
 
-    /** Returns what has run before a new version. Blocks while the store reads the group's history. */
+    /**
+     * Returns what has run before a new version. Blocks while the store reads the group's history. If that fails, so does
+     * a comparison that needs the earlier versions.
+     */
     EarlierRuns earlierRuns(String groupId, StreamsGroupTopologyDescription next) {
         String digest = DescriptionDigest.of(next);
-        Optional<GroupDocument> document = document(groupId);
+        Optional<GroupDocument> document;
+        try {
+            document = document(groupId);
+        } catch (ReviewUnavailableException e) {
+            Iterable<StoresAndInputs> unknown = () -> {
+                throw e;
+            };
+            return new EarlierRuns(false, unknown, Set.of());
+        }
         return EarlierRuns.of(
                 pushed(document).stream().map(DescriptionVersion::digest).anyMatch(digest::equals),
                 document.map(GroupDocument::allVersions).orElse(List.of()),
@@ -248,7 +260,7 @@ final class PreviousDescriptions {
             return service.history().flatMap(history -> history.document(groupId));
         } catch (RuntimeException e) {
             log.warn(groupId, "Cannot read the earlier topologies of group {}", LogText.quoted(groupId), e);
-            return Optional.empty();
+            throw new ReviewUnavailableException(WaitReason.DESCRIPTION_STORE);
         }
     }
 }

@@ -52,9 +52,11 @@ final class SwitchReviewer {
     private static final int COPIES = 4;
 
     private final TopologyDescriptionService service;
+    private final TopicContents contents;
     private final Executor blocking;
 
-    SwitchReviewer(TopologyDescriptionService service, Executor blocking) {
+    SwitchReviewer(TopologyDescriptionService service, TopicContents contents, Executor blocking) {
+        this.contents = contents;
         this.service = service;
         this.blocking = blocking;
     }
@@ -137,7 +139,7 @@ final class SwitchReviewer {
         return new ProtocolSwitchComparison.Running(assigned, Optional.empty());
     }
 
-    private static CompletableFuture<List<Consequence>> compare(
+    private CompletableFuture<List<Consequence>> compare(
             String groupId,
             ProtocolSwitchComparison.Running running,
             Topology joining,
@@ -147,7 +149,7 @@ final class SwitchReviewer {
         return GroupQueries.partitions(call, RequiredTopics.names(joining)).thenCompose(partitions -> {
             ProtocolSwitchComparison comparison = new ProtocolSwitchComparison(groupId, running, joining, partitions);
             Map<String, Integer> leftover = LeftoverTopics.of(joining, partitions, comparison.settings());
-            return GroupQueries.areEmpty(call, leftover)
+            return contents.areEmpty(call, leftover)
                     .thenApplyAsync(empty ->
                             comparison.consequences(after, LeftoverTopics.reuse(leftover.keySet(), empty), mayStall));
         });

@@ -1,5 +1,6 @@
 package dev.topoxy.filters.group;
 
+import dev.topoxy.core.address.Broker;
 import dev.topoxy.core.filter.Call;
 import dev.topoxy.core.filter.ClientConnection;
 import java.util.Collection;
@@ -11,10 +12,11 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.IntStream;
+import java.util.stream.Collectors;
 import org.apache.kafka.clients.consumer.internals.ConsumerProtocol;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.message.DescribeGroupsRequestData;
 import org.apache.kafka.common.message.DescribeGroupsResponseData;
 import org.apache.kafka.common.message.HeartbeatRequestData;
@@ -49,9 +51,6 @@ public final class GroupQueries {
     public static final int DESCRIBE_GROUPS_VERSION = 5;
 
     private static final int HEARTBEAT_VERSION = 4;
-
-    /** The most partitions in one ListOffsets request. Limits the heap for the request to about 200 KB. */
-    private static final int MAX_OFFSETS = 5_000;
 
     private static final String EMPTY_CLASSIC_GROUP = "Empty";
     private static final String NO_CLASSIC_GROUP = "Dead";
@@ -118,11 +117,12 @@ public final class GroupQueries {
      * Returns whether a group does not exist at all. Call this after the broker has found no streams group with the id.
      */
     public static CompletableFuture<Boolean> isAbsent(Call call, String groupId) {
-        return describeGroup(call, groupId, false)
+        return describeOrRetry(call, groupId)
                 .thenCompose(classic -> classic.groupState().equals(NO_CLASSIC_GROUP)
                         // Ask again, because a join between the two requests may have turned a classic group into a
                         // streams group.
                         ? describe(call, groupId)
+                                .thenApply(GroupQueries::requireAnswer)
                                 .thenApply(group -> group.errorCode() == Errors.GROUP_ID_NOT_FOUND.code())
                         : CompletableFuture.completedFuture(false));
     }
@@ -143,9 +143,29 @@ public final class GroupQueries {
      */
     public static CompletableFuture<Optional<DescribeGroupsResponseData.DescribedGroup>> describeClassic(
             Call call, String groupId) {
-        return describeGroup(call, groupId, false)
+        return describeOrRetry(call, groupId)
                 .thenApply(group ->
                         Optional.of(group).filter(any -> group.protocolType().equals(ConsumerProtocol.PROTOCOL_TYPE)));
+    }
+
+    private static CompletableFuture<DescribeGroupsResponseData.DescribedGroup> describeOrRetry(
+            Call call, String groupId) {
+        return describeGroup(call, groupId, false).thenApply(group -> {
+            throwIfRetriable(group.errorCode());
+            return group;
+        });
+    }
+
+    /** Fails if the broker could not look the group up, as while it loads. That would read like a group without members. */
+    public static DescribedGroup requireAnswer(DescribedGroup group) {
+        throwIfRetriable(group.errorCode());
+        return group;
+    }
+
+    private static void throwIfRetriable(short errorCode) {
+        if (Errors.forCode(errorCode).exception() instanceof RetriableException retriable) {
+            throw retriable;
+        }
     }
 
     /** Describes the group with DescribeGroups, which also supports groups that are no longer streams groups. */
@@ -177,8 +197,9 @@ public final class GroupQueries {
     }
 
     /**
-     * Returns the partition counts of topics. The count is 0 if a topic does not exist. Topics that the client may not
-     * describe are omitted.
+     * Returns the partition counts of topics. The count is 0 if a topic does not exist. Omits the topics for which the
+     * broker rejects a join anyway, because they have an illegal name, or the client may not describe them. Fails with a
+     * retriable error if a count is unknown for another reason.
      */
     public static CompletableFuture<Map<String, Integer>> partitions(Call call, Set<String> topics) {
         return describeTopics(call, topics).thenApply(described -> {
@@ -187,69 +208,59 @@ public final class GroupQueries {
                 Errors error = Errors.forCode(topic.errorCode());
                 if (error == Errors.NONE || error == Errors.UNKNOWN_TOPIC_OR_PARTITION) {
                     partitions.put(topic.name(), topic.partitions().size());
+                } else if (error != Errors.TOPIC_AUTHORIZATION_FAILED && error != Errors.INVALID_TOPIC_EXCEPTION) {
+                    throw Errors.COORDINATOR_LOAD_IN_PROGRESS.exception("The broker cannot describe a topic: " + error);
                 }
             }
             return partitions;
         });
     }
 
-    /**
-     * Returns whether each topic is empty. This connection's broker only knows the partitions of which it has a replica.
-     * So the result omits a topic if those partitions are empty, but the topic has others. It also omits topics that
-     * would bring the request to more than {@value #MAX_OFFSETS} partitions.
-     *
-     * @param topics the partition counts of the topics
-     */
-    public static CompletableFuture<Map<String, Boolean>> areEmpty(Call call, Map<String, Integer> topics) {
-        Map<String, Integer> checked = new HashMap<>();
-        int remaining = MAX_OFFSETS;
-        for (Map.Entry<String, Integer> topic : topics.entrySet()) {
-            if (topic.getValue() <= remaining) {
-                checked.put(topic.getKey(), topic.getValue());
-                remaining -= topic.getValue();
-            }
-        }
-        if (checked.isEmpty()) {
-            return CompletableFuture.completedFuture(Map.of());
-        }
-        return offsets(call, checked, ListOffsetsRequest.EARLIEST_TIMESTAMP)
-                .thenCombine(
-                        offsets(call, checked, ListOffsetsRequest.LATEST_TIMESTAMP),
-                        (earliest, latest) -> empty(checked, earliest, latest));
+    /** Returns those of some partitions of which this connection's broker has a replica that is in sync. */
+    public static CompletableFuture<Set<TopicPartition>> inSyncHere(Call call, Set<TopicPartition> partitions) {
+        int broker = call.connection().broker().map(Broker::id).orElse(-1);
+        return describeTopics(
+                        call, partitions.stream().map(TopicPartition::topic).collect(Collectors.toSet()))
+                .thenApply(described -> described.stream()
+                        .flatMap(topic -> topic.partitions().stream()
+                                .filter(partition -> partition.isrNodes().contains(broker))
+                                .map(partition -> new TopicPartition(topic.name(), partition.partitionIndex())))
+                        .filter(partitions::contains)
+                        .collect(Collectors.toSet()));
     }
 
-    private static Map<String, Boolean> empty(
-            Map<String, Integer> topics, Map<TopicPartition, Long> earliest, Map<TopicPartition, Long> latest) {
-        Map<String, Boolean> empty = new HashMap<>();
-        topics.forEach((topic, partitions) -> {
-            List<TopicPartition> known = IntStream.range(0, partitions)
-                    .mapToObj(index -> new TopicPartition(topic, index))
-                    .filter(partition -> earliest.containsKey(partition) && latest.containsKey(partition))
-                    .toList();
-            boolean hasRecords = known.stream()
-                    .anyMatch(partition -> !Objects.equals(earliest.get(partition), latest.get(partition)));
-            if (hasRecords || known.size() == partitions) {
-                empty.put(topic, !hasRecords);
-            }
-        });
-        return empty;
+    /**
+     * Returns whether each partition is empty. Omits those for which this connection's broker has an error.
+     *
+     * @param replicaId as in ListOffsets, where it decides whether a follower answers
+     */
+    public static CompletableFuture<Map<TopicPartition, Boolean>> areEmpty(
+            Call call, Set<TopicPartition> partitions, int replicaId) {
+        if (partitions.isEmpty()) {
+            return CompletableFuture.completedFuture(Map.of());
+        }
+        return offsets(call, partitions, replicaId, ListOffsetsRequest.EARLIEST_TIMESTAMP)
+                .thenCombine(
+                        offsets(call, partitions, replicaId, ListOffsetsRequest.LATEST_TIMESTAMP),
+                        (starts, ends) -> partitions.stream()
+                                .filter(each -> starts.containsKey(each) && ends.containsKey(each))
+                                .collect(Collectors.toMap(
+                                        each -> each, each -> Objects.equals(starts.get(each), ends.get(each)))));
     }
 
     /** Returns the offsets of the partitions for which the broker has no error. */
     private static CompletableFuture<Map<TopicPartition, Long>> offsets(
-            Call call, Map<String, Integer> topics, long timestamp) {
-        ListOffsetsRequestData request = new ListOffsetsRequestData()
-                // The partition leaders may be other brokers, and followers only answer this replica id.
-                .setReplicaId(ListOffsetsRequest.DEBUGGING_REPLICA_ID)
-                .setTopics(topics.entrySet().stream()
-                        .map(topic -> new ListOffsetsTopic()
-                                .setName(topic.getKey())
-                                .setPartitions(IntStream.range(0, topic.getValue())
-                                        .mapToObj(index -> new ListOffsetsPartition()
-                                                .setPartitionIndex(index)
-                                                .setTimestamp(timestamp))
-                                        .toList()))
-                        .toList());
+            Call call, Set<TopicPartition> partitions, int replicaId, long timestamp) {
+        Map<String, ListOffsetsTopic> topics = new HashMap<>();
+        for (TopicPartition partition : partitions) {
+            topics.computeIfAbsent(partition.topic(), name -> new ListOffsetsTopic().setName(name))
+                    .partitions()
+                    .add(new ListOffsetsPartition()
+                            .setPartitionIndex(partition.partition())
+                            .setTimestamp(timestamp));
+        }
+        ListOffsetsRequestData request =
+                new ListOffsetsRequestData().setReplicaId(replicaId).setTopics(List.copyOf(topics.values()));
         return GroupQueries.<ListOffsetsResponseData>send(call, request, ApiKeys.LIST_OFFSETS.latestVersion())
                 .thenApply(response -> {
                     Map<TopicPartition, Long> offsets = new HashMap<>();

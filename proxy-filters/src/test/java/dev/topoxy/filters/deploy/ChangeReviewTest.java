@@ -280,6 +280,21 @@ class ChangeReviewTest extends DeploymentFixture {
     }
 
     @Test
+    void a_store_that_may_return_waits_while_the_earlier_versions_cannot_be_read() {
+        coordinator.topics.put(RETURNS_CHANGELOG, 4);
+        coordinator.lastOffsets.put(RETURNS_CHANGELOG, 5L);
+        start(OLD, "old");
+        plugin.failsDocuments = true;
+
+        join(WITH_RETURNS, "new");
+        assertThat(beat("new").errorMessage()).isNull();
+
+        plugin.failsDocuments = false;
+        assertThat(run(Duration.ofMinutes(1), WITH_RETURNS, "new").errorMessage())
+                .contains("not empty");
+    }
+
+    @Test
     void one_partition_with_records_shows_that_a_topic_is_not_empty() {
         coordinator.topics.put(RETURNS_CHANGELOG, 4);
         coordinator.lastOffsets.put(RETURNS_CHANGELOG, 5L);

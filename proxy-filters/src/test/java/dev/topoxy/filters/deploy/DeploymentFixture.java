@@ -3,6 +3,7 @@ package dev.topoxy.filters.deploy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.topoxy.core.limit.HeapShare;
+import dev.topoxy.filters.client.PartitionLeaders;
 import dev.topoxy.filters.description.PushListener;
 import dev.topoxy.filters.description.TopologyDescriptionSettings;
 import dev.topoxy.filters.description.plugin.TopologyDescriptionService;
@@ -34,6 +35,7 @@ abstract class DeploymentFixture {
     final TopologyDescriptionService store = TestServices.of(plugin, () -> this.now);
     TopologyDescriptionSettings descriptionSettings = TopologyDescriptionSettings.memory();
     PushListener listener = PushListener.NONE;
+    PartitionLeaders leaders = PartitionLeaders.UNREACHABLE;
     String clientVersion = "";
     RollingDeployments deployments;
     ScriptedConnection connection;
@@ -54,6 +56,7 @@ abstract class DeploymentFixture {
                 heap,
                 () -> now,
                 () -> Instant.EPOCH.plusNanos(now));
+        filters.coordinator.askLeadersWith(partitions -> leaders.areEmpty(partitions));
         deployments = filters.deployments;
         connection = new ScriptedConnection(coordinator.broker, filters, clientVersion);
     }

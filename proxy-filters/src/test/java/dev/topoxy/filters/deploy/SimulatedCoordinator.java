@@ -1,6 +1,7 @@
 package dev.topoxy.filters.deploy;
 
 import dev.topoxy.filters.testkit.StubBroker;
+import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -8,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -67,6 +69,24 @@ final class SimulatedCoordinator {
 
     /** Partitions, of any topic, that have no replica on this broker. */
     final Set<Integer> partitionsElsewhere = new HashSet<>();
+
+    /** Partitions, of any topic, that this broker only follows. */
+    final Set<Integer> followed = new HashSet<>();
+
+    /** Whether the followed partitions have their records. */
+    boolean isInSync = true;
+
+    /** Whether ListOffsets with the debugging replica id needs CLUSTER_ACTION, as it does after Kafka 4.4. */
+    boolean deniesDebugging;
+
+    /** The error of each topic in Metadata. */
+    Errors topicError = Errors.NONE;
+
+    /** The errors of the next StreamsGroupDescribe responses, also if there is no group. */
+    final Queue<Errors> describeErrors = new ArrayDeque<>();
+
+    /** The errors of the next DescribeGroups responses. */
+    final Queue<Errors> classicErrors = new ArrayDeque<>();
 
     /** The committed offsets of the partitions of {@code orders}. */
     final Map<Integer, Long> offsets = new HashMap<>();
@@ -179,9 +199,11 @@ final class SimulatedCoordinator {
             response.topics()
                     .add(new MetadataResponseTopic()
                             .setName(topic.name())
-                            .setErrorCode((partitions > 0 ? Errors.NONE : Errors.UNKNOWN_TOPIC_OR_PARTITION).code())
+                            .setErrorCode((partitions > 0 ? topicError : Errors.UNKNOWN_TOPIC_OR_PARTITION).code())
                             .setPartitions(IntStream.range(0, partitions)
-                                    .mapToObj(index -> new MetadataResponsePartition().setPartitionIndex(index))
+                                    .mapToObj(index -> new MetadataResponsePartition()
+                                            .setPartitionIndex(index)
+                                            .setIsrNodes(hasRecordsOf(topic.name(), index) ? List.of(1) : List.of(2)))
                                     .toList()));
         }
         return response;
@@ -193,19 +215,32 @@ final class SimulatedCoordinator {
                         .map(topic -> new ListOffsetsTopicResponse()
                                 .setName(topic.name())
                                 .setPartitions(topic.partitions().stream()
-                                        .map(partition -> offset(topic, partition))
+                                        .map(partition -> offset(request.replicaId(), topic, partition))
                                         .toList()))
                         .toList());
     }
 
-    private ListOffsetsPartitionResponse offset(ListOffsetsTopic topic, ListOffsetsPartition partition) {
+    private boolean isElsewhere(String topic, int partition) {
+        return topicsElsewhere.contains(topic) || partitionsElsewhere.contains(partition);
+    }
+
+    private boolean hasRecordsOf(String topic, int partition) {
+        return !isElsewhere(topic, partition) && (isInSync || !followed.contains(partition));
+    }
+
+    private ListOffsetsPartitionResponse offset(int replicaId, ListOffsetsTopic topic, ListOffsetsPartition partition) {
         ListOffsetsPartitionResponse response =
                 new ListOffsetsPartitionResponse().setPartitionIndex(partition.partitionIndex());
-        if (topicsElsewhere.contains(topic.name()) || partitionsElsewhere.contains(partition.partitionIndex())) {
+        int index = partition.partitionIndex();
+        boolean isDebugging = replicaId == ListOffsetsRequest.DEBUGGING_REPLICA_ID;
+        if (isDebugging && deniesDebugging) {
+            return response.setErrorCode(Errors.CLUSTER_AUTHORIZATION_FAILED.code());
+        }
+        if (isElsewhere(topic.name(), index) || (followed.contains(index) && !isDebugging)) {
             return response.setErrorCode(Errors.NOT_LEADER_OR_FOLLOWER.code());
         }
         boolean isLast = partition.timestamp() == ListOffsetsRequest.LATEST_TIMESTAMP;
-        boolean isFilled = partition.partitionIndex() == 0;
+        boolean isFilled = index == 0 && hasRecordsOf(topic.name(), index);
         return response.setOffset(isLast && isFilled ? lastOffsets.getOrDefault(topic.name(), 0L) : 0L);
     }
 
@@ -266,6 +301,12 @@ final class SimulatedCoordinator {
     }
 
     private DescribeGroupsResponseData describeClassic(DescribeGroupsRequestData request) {
+        if (!request.includeAuthorizedOperations() && !classicErrors.isEmpty()) {
+            return new DescribeGroupsResponseData()
+                    .setGroups(List.of(new DescribeGroupsResponseData.DescribedGroup()
+                            .setGroupId(AppVersion.APPLICATION)
+                            .setErrorCode(classicErrors.remove().code())));
+        }
         return new DescribeGroupsResponseData()
                 .setGroups(List.of(classic.orElseGet(() -> new DescribeGroupsResponseData.DescribedGroup()
                                 .setGroupId(AppVersion.APPLICATION)
@@ -279,6 +320,10 @@ final class SimulatedCoordinator {
      */
     private StreamsGroupDescribeResponseData describe(StreamsGroupDescribeRequestData request) {
         DescribedGroup group = new DescribedGroup().setGroupId(AppVersion.APPLICATION);
+        if (!describeErrors.isEmpty()) {
+            group.setErrorCode(describeErrors.remove().code());
+            return new StreamsGroupDescribeResponseData().setGroups(List.of(group));
+        }
         if (topology.isEmpty() || describeError != Errors.NONE) {
             group.setErrorCode((topology.isEmpty() ? Errors.GROUP_ID_NOT_FOUND : describeError).code());
             return new StreamsGroupDescribeResponseData().setGroups(List.of(group));

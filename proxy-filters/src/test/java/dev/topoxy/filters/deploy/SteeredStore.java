@@ -7,6 +7,10 @@ import dev.topoxy.filters.description.plugin.TestAdapters;
 import dev.topoxy.filters.description.store.TopologyHistory;
 import dev.topoxy.filters.topology.TopologyVersion;
 import java.io.IOException;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Proxy;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription;
@@ -18,6 +22,9 @@ final class SteeredStore implements PluginAdapter {
     private final PluginAdapter memory = TestAdapters.memoryStore();
 
     volatile PluginKind kind = PluginKind.BUILT_IN;
+
+    /** Whether the earlier versions of a group cannot be read. */
+    volatile boolean failsDocuments;
 
     /** The result of all reads, if it is not that of the store. */
     volatile Optional<CompletableFuture<Optional<StreamsGroupTopologyDescription>>> read = Optional.empty();
@@ -71,7 +78,22 @@ final class SteeredStore implements PluginAdapter {
 
     @Override
     public Optional<TopologyHistory> history() {
-        return kind == PluginKind.BUILT_IN ? memory.history() : Optional.empty();
+        return kind == PluginKind.BUILT_IN ? memory.history().map(this::steered) : Optional.empty();
+    }
+
+    private TopologyHistory steered(TopologyHistory history) {
+        InvocationHandler handler = (proxy, method, arguments) -> {
+            if (failsDocuments && method.getName().equals("document")) {
+                throw new IllegalStateException("down");
+            }
+            try {
+                return method.invoke(history, arguments);
+            } catch (InvocationTargetException e) {
+                throw Objects.requireNonNull(e.getCause());
+            }
+        };
+        return (TopologyHistory)
+                Proxy.newProxyInstance(getClass().getClassLoader(), new Class<?>[] {TopologyHistory.class}, handler);
     }
 
     @Override

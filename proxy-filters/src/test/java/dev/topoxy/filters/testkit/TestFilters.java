@@ -35,6 +35,7 @@ import java.util.function.LongSupplier;
 public final class TestFilters implements Feature, AutoCloseable {
     public final TopologyDescriptionFilters descriptions;
     public final RollingDeployments deployments;
+    public final CoordinatorAssembly coordinator;
     private final Feature all;
 
     public TestFilters(TopologyDescriptionService service, TopologyDescriptionSettings settings) {
@@ -62,7 +63,7 @@ public final class TestFilters implements Feature, AutoCloseable {
             LongSupplier nanoTime,
             InstantSource clock) {
         var summaries = new TopologySummaryCache(share, new Throttle());
-        var coordinator = new CoordinatorAssembly("main", share, summaries, listener, new Clock(clock, nanoTime));
+        coordinator = new CoordinatorAssembly("main", share, summaries, listener, new Clock(clock, nanoTime));
         coordinator.configure(Optional.of(new CoordinatorSettings(service, settings, changes, (group, version) -> {})));
         descriptions = coordinator.descriptions().orElseThrow();
         deployments = coordinator.deployments();

@@ -19,6 +19,9 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.admin.RecordsToDelete;
+import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -54,6 +57,32 @@ class DeploymentFaultsIT {
     @AfterAll
     void stopCluster() {
         cluster.close();
+    }
+
+    @Test
+    void the_contents_of_a_changelog_are_known_although_the_coordinator_lacks_most_of_its_partitions()
+            throws Exception {
+        DeployedApplication application = DeployedApplication.create(cluster, "spread", Map.of());
+        var partition = new TopicPartition("spread-returns-changelog", 0);
+        try (Admin admin = cluster.admin();
+                ProxyProcess proxy = application.startProxy(directory, Duration.ofMinutes(10))) {
+            var replicas = Map.of(0, List.of(0), 1, List.of(1), 2, List.of(2), 3, List.of(0));
+            admin.createTopics(List.of(new NewTopic(partition.topic(), replicas)))
+                    .all()
+                    .get();
+            application.produce(partition);
+            try (StreamsApp refused = application.startWithoutWaiting(proxy, Topologies::ordersAndReturns)) {
+                assertThat(DeployedApplication.awaitFailure(refused)).contains(partition.topic(), "To discard them");
+            }
+
+            admin.deleteRecords(Map.of(partition, RecordsToDelete.beforeOffset(1)))
+                    .all()
+                    .get();
+
+            try (StreamsApp started = application.start(proxy, Topologies::ordersAndReturns)) {
+                DeployedApplication.awaitTasks(started);
+            }
+        }
     }
 
     @Test
