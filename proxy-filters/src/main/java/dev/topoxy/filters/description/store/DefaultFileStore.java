@@ -75,7 +75,7 @@ public final class DefaultFileStore extends FileTopologyStore {
         try {
             DocumentDirectory opened = directories().open(id);
             // Running groups could not renew their leases so far.
-            restartSweeps();
+            leases().restartSweeps();
             load(opened);
             firstAttempt.complete(null);
         } catch (IOException | RuntimeException e) {

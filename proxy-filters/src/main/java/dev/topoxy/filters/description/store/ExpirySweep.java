@@ -25,12 +25,14 @@ final class ExpirySweep {
     private static final int TIMEOUT_SECONDS = 10;
 
     private final HistoryStore store;
+    private final GroupLeases leases;
     private final SummaryIndex index;
     private final InstantSource clock;
     private @Nullable CompletableFuture<Instant> storeTime;
 
-    ExpirySweep(HistoryStore store, SummaryIndex index, InstantSource clock) {
+    ExpirySweep(HistoryStore store, GroupLeases leases, SummaryIndex index, InstantSource clock) {
         this.store = store;
+        this.leases = leases;
         this.index = index;
         this.clock = clock;
     }
@@ -60,13 +62,13 @@ final class ExpirySweep {
     /** Starts to renew the group's lease, or to delete the group. Returns empty if neither is due. */
     private Optional<CompletableFuture<Void>> change(SummaryIndex.Entry group) {
         String groupId = group.summary().groupId();
-        Retention own = store.ownRetention(groupId);
+        Retention own = leases.ownRetention(groupId);
         return store.lease(groupId).flatMap(lease -> {
             if (lease.isOutdatedBy(group.heartbeat(), own)) {
-                return Optional.of(store.storeLastSeen(groupId, group.heartbeat()));
+                return Optional.of(leases.renew(groupId, group.heartbeat()));
             }
             return lease.hasEnded(clock.instant(), own)
-                    ? Optional.of(storeTime().thenCompose(now -> store.expire(groupId, now)))
+                    ? Optional.of(storeTime().thenCompose(now -> leases.expire(groupId, now)))
                     : Optional.empty();
         });
     }

@@ -21,8 +21,6 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -43,6 +41,7 @@ import org.slf4j.LoggerFactory;
  * {@link GroupDocument}, called the group's document. A subclass stores the documents in memory, in files or in a
  * topic. For example, if {@code history} is 3 and members send ("push") the descriptions A, B, B, C and A, the document
  * has A, C and B. It holds each description once, so a crash loop displaces no other version.
+ * {@link GroupLeases} decides how long a document is kept.
  *
  * <p>This class keeps an index in memory with the ids and times of each group's document (a {@link GroupSummary}), so
  * that heartbeats need no I/O. Index entries are never evicted. When the heap budget of the description stores is full,
@@ -68,15 +67,6 @@ public abstract class HistoryStore implements TopologyHistory, Configurable, Aut
 
     private static final int DEFAULT_HISTORY = 10;
 
-    /**
-     * The shortest expiry of a description that the group's next version is compared with. An application's changelogs
-     * outlast the default expiry, and so do its offsets on many clusters.
-     */
-    private static final Duration REVIEWED_EXPIRY = Duration.ofDays(90);
-
-    /** The longest time between two checks of an active group's lease in a durable store. */
-    private static final long LEASE_CHECK_MS = 60_000;
-
     static final int DOCUMENT_TIMEOUT_SECONDS = 10;
 
     /**
@@ -101,19 +91,13 @@ public abstract class HistoryStore implements TopologyHistory, Configurable, Aut
     private final SummaryIndex index;
     private final OperationBacklog backlog;
     private final SerialExecutor turns = new SerialExecutor();
-    private final AtomicInteger configurations = new AtomicInteger();
-    private final Executor sweeps = onDemand("topology-store");
+    private final Executor background = onDemand("topology-store");
+    private final GroupLeases leases;
     private final RejectionWriter rejections;
     private final RateLimitedLog warnings = new RateLimitedLog(log, Duration.ofMinutes(1));
-    private final Instant createdAt;
-
-    /** The last time before {@link #createdAt} at which any group was seen, and so a proxy is known to have run. */
-    private final AtomicReference<Instant> lastRun = new AtomicReference<>(Instant.EPOCH);
 
     private volatile StoreSettings settings = StoreSettings.of(Map.of());
     private volatile HistoryLimits limits = new HistoryLimits(DEFAULT_HISTORY);
-    private volatile Predicate<String> isReviewed = groupId -> false;
-    private volatile boolean closed;
 
     /**
      * Creates a store. {@link #configure} starts it.
@@ -121,12 +105,12 @@ public abstract class HistoryStore implements TopologyHistory, Configurable, Aut
      * @param share the heap budget that the description stores of all clusters share
      * @param clock the clock for pushes and heartbeats
      */
-    @SuppressWarnings("this-escape") // The writer only keeps the reference until a version is rejected.
+    @SuppressWarnings("this-escape") // The leases and the writer only keep the reference for later.
     protected HistoryStore(HeapShare share, InstantSource clock) {
         this.share = share;
         this.clock = clock;
-        this.createdAt = clock.instant();
         this.index = new SummaryIndex(share);
+        this.leases = new GroupLeases(this, index, clock, background);
         this.backlog = new OperationBacklog(share.capacity() / 2);
         this.rejections = new RejectionWriter(this, clock, onDemand("rejected-versions"));
     }
@@ -145,16 +129,15 @@ public abstract class HistoryStore implements TopologyHistory, Configurable, Aut
     public void configure(Map<String, ?> configs) {
         limits = new HistoryLimits(new AbstractConfig(DEFINITION, configs, false).getInt(HISTORY));
         settings = StoreSettings.of(configs);
-        restartSweeps();
+        leases.restartSweeps();
     }
 
-    /** Schedules the removal of expired groups as if the store had just started. */
-    final void restartSweeps() {
-        int configuration = configurations.incrementAndGet();
-        sweepLater(configuration);
-        // This proxy may not live until a regular sweep. But a group may only be silent because no proxy has run, so an
-        // early sweep only removes what had expired when the last one did.
-        later(configuration, LEASE_CHECK_MS, () -> sweep(lastRun::get));
+    public final GroupLeases leases() {
+        return leases;
+    }
+
+    final HistoryLimits limits() {
+        return limits;
     }
 
     public final StoreSettings settings() {
@@ -234,7 +217,7 @@ public abstract class HistoryStore implements TopologyHistory, Configurable, Aut
      * with the group's last {@link #put} or {@link #touch}. Does not block.
      */
     protected Optional<Lease> lease(String groupId) {
-        return summary(groupId).map(group -> new Lease(group.lastSeen(), Optional.of(ownRetention(groupId))));
+        return summary(groupId).map(group -> new Lease(group.lastSeen(), Optional.of(leases.ownRetention(groupId))));
     }
 
     /**
@@ -247,27 +230,7 @@ public abstract class HistoryStore implements TopologyHistory, Configurable, Aut
 
     @Override
     public final void keepForReviews(Predicate<String> isReviewed) {
-        this.isReviewed = isReviewed;
-    }
-
-    /** Returns the settings of this proxy for a group. They apply if this proxy owns the group. */
-    protected final Retention ownRetention(String groupId) {
-        boolean awaitsReview = isReviewed.test(groupId)
-                && summary(groupId).filter(GroupSummary::hasCurrent).isPresent();
-        long expiryMs = Math.max(settings.expiryMs(), awaitsReview ? REVIEWED_EXPIRY.toMillis() : 0);
-        return new Retention(Duration.ofMillis(expiryMs), limits.maxVersions());
-    }
-
-    /**
-     * Returns the lease that a write of the group's document starts. It has this proxy's settings if this proxy owns the
-     * group, or if the group is new. Otherwise it keeps the owner's settings.
-     */
-    protected final Lease nextLease(String groupId) {
-        boolean isOwner =
-                index.entry(groupId).filter(SummaryIndex.Entry::hasHeartbeat).isPresent();
-        Optional<Lease> ofOthers = isOwner ? Optional.empty() : lease(groupId);
-        return new Lease(
-                clock.instant(), ofOthers.map(Lease::retention).orElseGet(() -> Optional.of(ownRetention(groupId))));
+        leases.keepForReviews(isReviewed);
     }
 
     /** Returns the heap budget that the description stores of all clusters share. */
@@ -280,18 +243,14 @@ public abstract class HistoryStore implements TopologyHistory, Configurable, Aut
      * stored that time.
      */
     public final void updateLastSeen(String groupId, Instant seen) {
-        noteEarlierRun(seen);
+        leases.noteRun(seen);
         index.update(groupId, summary -> summary.seen(seen));
     }
 
     /** Adds a stored document to the index, whichever proxy wrote it. Returns false if the heap budget is full. */
     public final boolean register(GroupSummary summary) {
-        noteEarlierRun(summary.lastSeen());
+        leases.noteRun(summary.lastSeen());
         return index.put(summary);
-    }
-
-    private void noteEarlierRun(Instant seen) {
-        lastRun.updateAndGet(last -> seen.isAfter(last) && seen.isBefore(createdAt) ? seen : last);
     }
 
     /** Removes a group from the index because the store no longer has its document. */
@@ -301,34 +260,14 @@ public abstract class HistoryStore implements TopologyHistory, Configurable, Aut
 
     @Override
     public final void seen(String groupId) {
-        long nowMs = clock.millis();
-        index.heartbeat(groupId, nowMs);
-        // A proxy may not live until its next sweep, so the lease in a durable store cannot wait for one.
-        if (isDurable() && isLoaded() && needsRenewal(groupId, nowMs)) {
-            renewSoon(groupId);
-        }
-    }
-
-    private boolean needsRenewal(String groupId, long nowMs) {
-        return index.entry(groupId)
-                .filter(entry -> entry.startLeaseCheck(nowMs, Math.min(LEASE_CHECK_MS, settings.sweepIntervalMs())))
-                .flatMap(entry -> lease(groupId))
-                .filter(lease -> !lease.satisfies(ownRetention(groupId), Instant.ofEpochMilli(nowMs)))
-                .isPresent();
-    }
-
-    private void renewSoon(String groupId) {
-        sweeps.execute(() -> {
-            // If this write fails, a later heartbeat or sweep repeats it.
-            CompletableFuture<Void> unused = storeLastSeen(groupId, clock.instant());
-        });
+        leases.heartbeat(groupId);
     }
 
     /** Records a heartbeat of a member whose topology has this id. Does not block. */
     public final void seen(String groupId, Uuid baseId) {
         seen(groupId);
         if (claim(groupId, baseId)) {
-            renewSoon(groupId);
+            leases.renewSoon(groupId);
         }
     }
 
@@ -494,21 +433,6 @@ public abstract class HistoryStore implements TopologyHistory, Configurable, Aut
                         : CompletableFuture.completedFuture(null));
     }
 
-    /** Removes all descriptions of a group, if its lease has ended by the given {@link #storeTime}. */
-    final CompletableFuture<Void> expire(String groupId, Instant now) {
-        Retention own = ownRetention(groupId);
-        return inTurn(
-                groupId,
-                now,
-                () -> lease(groupId)
-                        .filter(lease -> lease.hasEnded(now, own))
-                        .map(lease -> deleteBecause(
-                                groupId,
-                                "it was last seen at about " + lease.renewedAt() + ", and its expiry.ms is "
-                                        + lease.expiry(own).toMillis()))
-                        .orElseGet(() -> CompletableFuture.completedFuture(null)));
-    }
-
     final CompletableFuture<Void> deleteBecause(String groupId, String reason) {
         return delete(groupId).thenRun(() -> {
             if (!reportsLocalChanges()) {
@@ -516,10 +440,6 @@ public abstract class HistoryStore implements TopologyHistory, Configurable, Aut
             }
             log.info("Deleted the topology descriptions of group {}, because {}.", LogText.quoted(groupId), reason);
         });
-    }
-
-    final CompletableFuture<Void> storeLastSeen(String groupId, Instant seen) {
-        return inTurn(groupId, seen, () -> touch(groupId, seen).thenRun(() -> updateLastSeen(groupId, seen)));
     }
 
     /**
@@ -545,37 +465,6 @@ public abstract class HistoryStore implements TopologyHistory, Configurable, Aut
         return !isLoaded() && outage().isPresent()
                 ? CompletableFuture.failedFuture(DescriptionStoreException.unavailable())
                 : CompletableFuture.completedFuture(null);
-    }
-
-    /** Schedules the periodic removal of expired groups, until the store is closed or configured again. */
-    private void sweepLater(int configuration) {
-        later(configuration, settings.sweepIntervalMs(), () -> {
-            sweepLater(configuration);
-            sweep();
-        });
-    }
-
-    private void later(int configuration, long delayMs, Runnable task) {
-        CompletableFuture.delayedExecutor(delayMs, TimeUnit.MILLISECONDS, sweeps)
-                .execute(() -> {
-                    if (!closed && configuration == configurations.get()) {
-                        task.run();
-                    }
-                });
-    }
-
-    /**
-     * Removes expired groups. Does nothing while the store is loading, because the times of the last heartbeats may not
-     * have been read yet.
-     */
-    final void sweep() {
-        sweep(clock);
-    }
-
-    private void sweep(InstantSource asOf) {
-        if (isLoaded()) {
-            new ExpirySweep(this, index, asOf).run();
-        }
     }
 
     @Override
@@ -610,7 +499,7 @@ public abstract class HistoryStore implements TopologyHistory, Configurable, Aut
     @Override
     public final CompletableFuture<Set<String>> digests(String groupId) {
         return CompletableFuture.completedFuture(groupId)
-                .thenComposeAsync(id -> inTurn(id, id, () -> read(id, ALL_VERSIONS)), sweeps)
+                .thenComposeAsync(id -> inTurn(id, id, () -> read(id, ALL_VERSIONS)), background)
                 .thenApply(document -> document.map(GroupDocument::digests).orElse(Set.of()));
     }
 
@@ -640,7 +529,7 @@ public abstract class HistoryStore implements TopologyHistory, Configurable, Aut
 
     @Override
     public void close() {
-        closed = true;
+        leases.close();
         index.clear();
     }
 }

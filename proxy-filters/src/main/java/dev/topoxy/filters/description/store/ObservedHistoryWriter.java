@@ -52,7 +52,7 @@ record ObservedHistoryWriter(HistoryStore store, HistoryLimits limits, InstantSo
         Instant now = clock.instant().truncatedTo(ChronoUnit.MILLIS);
         GroupDocument document =
                 before.orElseGet(() -> new GroupDocument(groupId, now, List.of(DescriptionVersion.PLACEHOLDER)));
-        HistoryLimits ofOwner = limits.keeping(store.nextLease(groupId).history());
+        HistoryLimits ofOwner = limits.keeping(store.leases().next(groupId).history());
         return store.putAndRegister(
                 ofOwner.withObserved(document, changed.changed(now)).seen(now), store::putObserved);
     }

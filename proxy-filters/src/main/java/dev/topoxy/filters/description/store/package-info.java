@@ -1,6 +1,7 @@
 /**
  * The built-in description stores, which keep the history of each group's topology descriptions in memory, in files or
- * in a topic. Start at {@code HistoryStore}. {@code GroupDocumentJson} defines the stored format.
+ * in a topic. Start at {@code HistoryStore}. {@code GroupDocumentJson} defines the stored format, and
+ * {@code GroupLeases} decides how long a group is kept.
  *
  * <p>If a group disappears from the broker without a DeleteGroups request through the proxy, its description is still
  * shown until a member joins a new group with the same id. The new group starts without a current description, but

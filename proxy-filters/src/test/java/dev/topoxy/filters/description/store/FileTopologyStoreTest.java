@@ -286,7 +286,7 @@ class FileTopologyStoreTest {
             assertThat(store.document("g").orElseThrow().versions()).hasSize(1);
 
             now.addAndGet(Duration.ofDays(8).toMillis());
-            store.sweep();
+            store.leases().sweep();
             assertThat(file(temporary, "g")).doesNotExist();
         }
     }
@@ -476,7 +476,7 @@ class FileTopologyStoreTest {
         await().atMost(Duration.ofSeconds(30))
                 .until(() -> store.summary("g").orElseThrow().lastSeen().isAfter(recently));
         FileTopologyStore restarted = reopen(store, temporary);
-        restarted.sweep();
+        restarted.leases().sweep();
         assertThat(restarted.groups()).containsExactly("g");
     }
 

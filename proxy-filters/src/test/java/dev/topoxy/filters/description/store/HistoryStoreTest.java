@@ -183,7 +183,7 @@ class HistoryStoreTest {
         store.ready = new CompletableFuture<>();
         clock.advance(30 * 24 * HOUR);
 
-        store.sweep();
+        store.leases().sweep();
         store.updateLastSeen("g", Instant.ofEpochMilli(clock.getAsLong()));
         store.ready.complete(null);
 
@@ -295,10 +295,10 @@ class HistoryStoreTest {
         clock.advance(6 * 24 * HOUR);
         assertThat(pushRequested(BASE)).isFalse();
         clock.advance(2 * 24 * HOUR);
-        store.sweep();
+        store.leases().sweep();
         assertThat(store.documents).containsKey("g");
         clock.advance(8 * 24 * HOUR);
-        store.sweep();
+        store.leases().sweep();
         assertThat(store.documents).isEmpty();
         assertThat(store.groups()).isEmpty();
     }
@@ -314,12 +314,12 @@ class HistoryStoreTest {
         store.retire("gone").join();
 
         clock.advance(89 * 24 * HOUR);
-        store.sweep();
+        store.leases().sweep();
         assertThat(store.documents).containsOnlyKeys("g");
-        assertThat(store.nextLease("g").retention()).map(Retention::expiry).contains(Duration.ofDays(90));
+        assertThat(store.leases().next("g").retention()).map(Retention::expiry).contains(Duration.ofDays(90));
 
         clock.advance(14 * 24 * HOUR);
-        store.sweep();
+        store.leases().sweep();
         assertThat(store.documents).isEmpty();
     }
 
@@ -365,7 +365,7 @@ class HistoryStoreTest {
         store.time = Optional.of(Instant.ofEpochMilli(clock.getAsLong()));
         clock.advance(30 * 24 * HOUR);
 
-        store.sweep();
+        store.leases().sweep();
 
         assertThat(store.documents).containsKey("g");
     }
@@ -376,7 +376,7 @@ class HistoryStoreTest {
         for (int day = 0; day < 30; day++) {
             clock.advance(24 * HOUR);
             store.seen("g");
-            store.sweep();
+            store.leases().sweep();
         }
         assertThat(store.documents).containsKey("g");
     }
@@ -388,7 +388,7 @@ class HistoryStoreTest {
         for (int hour = 0; hour < 72; hour++) {
             clock.advance(HOUR);
             pushRequested(BASE);
-            store.sweep();
+            store.leases().sweep();
         }
         assertThat(store.puts.size() - puts).isEqualTo(3);
         assertThat(Objects.requireNonNull(store.documents.get("g")).lastSeen())
@@ -403,7 +403,7 @@ class HistoryStoreTest {
             store.documents.put(document.groupId(), document);
             store.register(document.summary());
         }
-        store.sweep();
+        store.leases().sweep();
         assertThat(store.documents).containsOnlyKeys("young");
 
         clock.advance(2 * 24 * HOUR);
@@ -411,7 +411,7 @@ class HistoryStoreTest {
         store.documents.put("young", seen);
         store.register(seen.summary());
         clock.advance(6 * 24 * HOUR);
-        store.sweep();
+        store.leases().sweep();
         assertThat(store.documents).containsOnlyKeys("young");
     }
 
@@ -422,7 +422,7 @@ class HistoryStoreTest {
         store.documents.put("g", of("g", BASE, "a", Instant.ofEpochMilli(clock.getAsLong())));
         assertThat(pushRequested(BASE)).isFalse();
         clock.advance(8 * 24 * HOUR);
-        store.sweep();
+        store.leases().sweep();
         assertThat(store.documents).containsKey("g");
     }
 }

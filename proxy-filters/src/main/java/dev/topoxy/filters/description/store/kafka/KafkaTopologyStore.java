@@ -190,7 +190,7 @@ public final class KafkaTopologyStore extends HistoryStore implements TopicDocum
             claims = Optional.of(new TeamClaims(settings.teams(), cluster, share(), lookup::follow, sink));
         }
         var opened = new SharedTopic(settings, cluster, claims.isPresent() ? claims.get() : sink);
-        writer = new DocumentWriter(opened, contents, keys, cluster, writes, this::nextLease);
+        writer = new DocumentWriter(opened, contents, keys, cluster, writes, leases()::next);
         topic = opened;
         try {
             if (awaitsTopic) {
@@ -347,7 +347,7 @@ public final class KafkaTopologyStore extends HistoryStore implements TopicDocum
         }
         Optional<Integer> partition = documents().find(groupId).map(DocumentPosition::partition);
         boolean hasExpired = lease(groupId)
-                .filter(lease -> lease.hasEnded(Instant.now(), ownRetention(groupId)))
+                .filter(lease -> lease.hasEnded(Instant.now(), leases().ownRetention(groupId)))
                 .isPresent();
         List<RecordKey> keys = documents().keys().keysToDelete(groupId, hasExpired);
         if (keys.isEmpty()) {
@@ -377,7 +377,7 @@ public final class KafkaTopologyStore extends HistoryStore implements TopicDocum
 
     @Override
     protected CompletableFuture<Void> touch(String groupId, Instant seen) {
-        return writer().touch(groupId, seen, ownRetention(groupId));
+        return writer().touch(groupId, seen, leases().ownRetention(groupId));
     }
 
     @Override
