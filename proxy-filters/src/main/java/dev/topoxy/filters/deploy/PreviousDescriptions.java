@@ -25,8 +25,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.message.StreamsGroupDescribeResponseData.DescribedGroup;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.StreamsGroupDescribeResponse;
 import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
@@ -169,12 +171,25 @@ final class PreviousDescriptions {
     static CompletableFuture<Optional<StreamsGroupTopologyDescription>> atBroker(TopologyVersion topology, Call call) {
         return GroupQueries.describeWithDescription(call, topology.groupId())
                 .thenApply(GroupQueries::requireAnswer)
+                .thenApply(PreviousDescriptions::requireBrokerPlugin)
                 .thenCombine(
                         call.connection().clusterId(),
                         (group, clusterId) -> Optional.ofNullable(group.topologyDescription())
                                 .filter(any -> TopologyDescriptionIds.of(clusterId, group)
                                         .equals(Optional.of(topology)))
                                 .map(DescriptionCodec::decode));
+    }
+
+    /** Fails if the broker's plugin has failed, which would read like a plugin without a description. */
+    private static DescribedGroup requireBrokerPlugin(DescribedGroup group) {
+        if (group.topologyDescriptionStatus() == StreamsGroupDescribeResponse.TOPOLOGY_DESCRIPTION_STATUS_ERROR) {
+            log.warn(
+                    group.groupId(),
+                    "Cannot review application {}: the brokers' plugin has failed to read its topology. See their log.",
+                    LogText.quoted(group.groupId()));
+            throw new ReviewUnavailableException(WaitReason.DESCRIPTION_STORE);
+        }
+        return group;
     }
 
     /** Returns the result of a read. A failed read makes the review unavailable, unless the store is optional. */

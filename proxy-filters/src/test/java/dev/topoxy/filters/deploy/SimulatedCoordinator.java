@@ -46,6 +46,7 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.ListOffsetsRequest;
 import org.apache.kafka.common.requests.OffsetCommitRequest;
+import org.apache.kafka.common.requests.StreamsGroupDescribeResponse;
 
 /** One group on a {@link StubBroker} that treats topologies as brokers from 4.2 to 4.4 do. */
 final class SimulatedCoordinator {
@@ -122,6 +123,9 @@ final class SimulatedCoordinator {
 
     /** Runs after each accepted join, before its response. */
     Runnable afterJoin = () -> {};
+
+    /** What the broker says about its own plugin's description, if it is asked. */
+    byte descriptionStatus = StreamsGroupDescribeResponse.TOPOLOGY_DESCRIPTION_STATUS_NOT_STORED;
 
     /** Runs after each description of the group, before its response. */
     Runnable afterDescribe = () -> {};
@@ -348,6 +352,9 @@ final class SimulatedCoordinator {
                                 .setAssignment(assignments.getOrDefault(member, new Assignment()))
                                 .setTargetAssignment(targets.getOrDefault(member, new Assignment())))
                         .toList());
+        if (request.includeTopologyDescription()) {
+            group.setTopologyDescriptionStatus(descriptionStatus);
+        }
         afterDescribe.run();
         return new StreamsGroupDescribeResponseData().setGroups(List.of(group));
     }
