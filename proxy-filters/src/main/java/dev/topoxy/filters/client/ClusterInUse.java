@@ -43,7 +43,8 @@ import org.slf4j.LoggerFactory;
  */
 public final class ClusterInUse {
 
-    private static final int ASK_TIMEOUT_MS = 15_000;
+    static final int ASK_TIMEOUT_MS = 15_000;
+
     private static final int SEARCH_RECONNECT_MS = 5_000;
     private static final Duration SEARCH_PAUSE = Duration.ofSeconds(20);
 

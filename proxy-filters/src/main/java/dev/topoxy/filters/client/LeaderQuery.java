@@ -26,9 +26,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class LeaderQuery implements PartitionLeaders {
 
-    /** Long enough to repeat a request that has timed out, because an instance is rejected if there is no answer. */
-    private static final int TIMEOUT_MS = 3 * ClusterIdQuery.ASK_TIMEOUT_MS;
-
     private static final Logger log = LoggerFactory.getLogger(LeaderQuery.class);
 
     private final KafkaAccess access;
@@ -46,7 +43,7 @@ public final class LeaderQuery implements PartitionLeaders {
                 answer.complete(askIfPossible(partitions));
             }
         });
-        return answer.completeOnTimeout(Map.of(), TIMEOUT_MS, TimeUnit.MILLISECONDS);
+        return answer.completeOnTimeout(Map.of(), ClusterInUse.ASK_TIMEOUT_MS, TimeUnit.MILLISECONDS);
     }
 
     private Map<TopicPartition, Boolean> askIfPossible(Set<TopicPartition> partitions) {
@@ -60,7 +57,8 @@ public final class LeaderQuery implements PartitionLeaders {
 
     private Map<TopicPartition, Boolean> ask(Set<TopicPartition> partitions) {
         Map<String, Object> settings = new HashMap<>(ClusterIdQuery.SETTINGS);
-        settings.put(AdminClientConfig.DEFAULT_API_TIMEOUT_MS_CONFIG, TIMEOUT_MS);
+        // Leaves time to repeat a request, because an instance is rejected if there is no answer.
+        settings.put(AdminClientConfig.DEFAULT_API_TIMEOUT_MS_CONFIG, ClusterInUse.ASK_TIMEOUT_MS);
         Admin admin = access.admin(settings);
         try {
             Map<TopicPartition, Long> starts = offsets(admin, partitions, OffsetSpec.earliest());
