@@ -74,7 +74,8 @@ public record Condition(Name name, String statement) {
             Name.ANY_ORDER,
             "Neither it nor a reader of its output depends on the order of records, as latest values, windows and joins do.");
 
-    static final Condition NO_IDLING = new Condition(Name.NO_IDLING, "It has `max.task.idle.ms=-1`.");
+    static final Condition NO_IDLING =
+            new Condition(Name.NO_IDLING, "It has `max.task.idle.ms=-1`, or Kafka Streams 4.5 or newer.");
 
     static final Condition PREPARED = new Condition(
             Name.PREPARED, "The partitions were added when all earlier steps were done, or the topic has never grown.");
