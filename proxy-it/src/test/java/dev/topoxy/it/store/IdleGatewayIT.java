@@ -33,8 +33,8 @@ class IdleGatewayIT {
 
     private static final Duration SHORTEST_BACKOFF = Duration.ofSeconds(24);
 
-    /** One for the first query, and one for the check of the credentials. */
-    private static final int FIRST_ATTEMPTS = 2;
+    /** The first query, the check of the credentials, and the renewal that belongs to the first check. */
+    private static final int FIRST_ATTEMPTS = 3;
 
     private final KafkaCluster cluster =
             KafkaCluster.start(ClusterSpec.of(KafkaArtifacts.V4_3).withSasl(BrokerSasl.withAdmin()));
