@@ -79,14 +79,23 @@ class MovingAddressesIT {
     private final ExecutorService threads = Executors.newCachedThreadPool();
 
     private final List<Row> rows = List.of(
-            new Row("dropped", "the old addresses drop packets", 20, row -> {
-                        row.dropAllPackets();
+            new Row("dropped", "the brokers stop, and then their old addresses drop packets", 20, row -> {
+                row.stopAll();
+                Thread.sleep(OUTAGE.toMillis() / 2);
+                row.dropNewConnections();
+                Thread.sleep(OUTAGE.toMillis() / 2);
+
+                row.returnAt(NEW);
+            }),
+            // A Java client only returns to its bootstrap servers while it backs off from all brokers at once. After
+            // timeouts, that is a matter of luck with the default backoff of 50 ms, also without a proxy.
+            new Row("silent", "the open connections fall silent, and the old addresses drop packets", 20, row -> {
+                        row.freezeAll();
+                        row.dropNewConnections();
+
                         Thread.sleep(OUTAGE.toMillis());
                         row.returnAt(NEW);
                     })
-                    // The Java client only returns to its bootstrap servers while it backs off from all brokers at
-                    // once. With
-                    // the default of 50 ms, that is a matter of luck, directly too.
                     .withSettings(Map.of("reconnect.backoff.ms", "1500")),
             new Row("during", "another cluster takes an old address during the outage", 0, row -> {
                 row.stopAll();
@@ -278,11 +287,15 @@ class MovingAddressesIT {
             open(address(before, 1), stranger(), 1, before);
         }
 
-        void dropAllPackets() throws IOException {
+        void freezeAll() throws IOException {
             frontAt(BOOTSTRAP, 1).stop();
             for (int node : nodes()) {
                 frontAt(before, node).freeze();
             }
+        }
+
+        void dropNewConnections() throws IOException {
+
             for (int node : nodes()) {
                 keep(Front.withoutSynAck(address(before, node)));
             }
