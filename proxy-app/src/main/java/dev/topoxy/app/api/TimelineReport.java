@@ -6,6 +6,7 @@ import dev.topoxy.app.json.JsonRecords;
 import dev.topoxy.monitor.observe.telemetry.MetricsHistory;
 import dev.topoxy.monitor.report.timeline.ApplicationTimeline;
 import dev.topoxy.monitor.report.timeline.DayOfLag;
+import dev.topoxy.monitor.report.timeline.Incident;
 import dev.topoxy.monitor.report.timeline.TimelineEvent;
 import dev.topoxy.monitor.report.timeline.TimelineEvent.Category;
 import java.time.Duration;
@@ -76,10 +77,35 @@ public record TimelineReport(
     }
 
     /**
-     * An event, or a series of repetitions of the same event.
+     * A later entry of an event, such as a new cause of a problem.
+     *
+     * @param effect whether the problem was an effect of another one at that time
+     */
+    public record Change(
+            Instant time,
+            boolean effect,
+            String title,
+            String text,
+            @Nullable String command) {
+
+        private static Change of(TimelineEvent entry) {
+            TimelineEvent.Account account = entry.account();
+            return new Change(
+                    entry.writtenAt(),
+                    account.effect(),
+                    account.title(),
+                    account.text(),
+                    account.command().orElse(null));
+        }
+    }
+
+    /**
+     * An event with the words of its first entry, which also counts the repetitions that are not listed.
      *
      * @param last time of the last repetition, or the last time at which a problem is known to have lasted
      * @param state for a problem, {@code open}, {@code ended}, or {@code unknown} if no proxy saw whether it ended
+     * @param writtenAt the time of which the text speaks, if that is later than the start
+     * @param changes oldest first
      */
     public record Event(
             String type,
@@ -93,9 +119,12 @@ public record TimelineReport(
             String title,
             String text,
             @Nullable String command,
-            List<String> instances) {
+            List<String> instances,
+            @Nullable Instant writtenAt,
+            @JsonInclude(Include.NON_EMPTY) List<Change> changes) {
 
-        private static Event of(TimelineEvent event, boolean isOpen) {
+        private static Event of(Incident incident, boolean isOpen) {
+            TimelineEvent event = incident.first();
             TimelineEvent.Account account = event.summary();
             String state = isOpen ? "open" : event.hasEnded() ? "ended" : "unknown";
             return new Event(
@@ -110,7 +139,9 @@ public record TimelineReport(
                     account.title(),
                     account.text(),
                     account.command().orElse(null),
-                    event.instances());
+                    event.instances(),
+                    event.writtenAt().isAfter(event.time()) ? event.writtenAt() : null,
+                    incident.changes().stream().map(Change::of).toList());
         }
     }
 
@@ -140,9 +171,9 @@ public record TimelineReport(
                 timeline.loaded() ? omitted : "The store cannot be read yet, so earlier events may be missing.",
                 lag,
                 lag.peaks ? samples.orElse(null) : null,
-                timeline.timeline().events().stream()
-                        .filter(event -> event.last().isAfter(from))
-                        .map(event -> Event.of(event, timeline.isOpen(event)))
+                timeline.timeline().incidents().stream()
+                        .filter(incident -> incident.first().last().isAfter(from))
+                        .map(incident -> Event.of(incident, timeline.isOpen(incident.first())))
                         .toList());
     }
 }

@@ -10,6 +10,7 @@ import dev.topoxy.app.api.ApplicationSummary.UnknownLag;
 import dev.topoxy.app.api.MemberDetails;
 import dev.topoxy.app.api.RiskEntry;
 import dev.topoxy.app.api.TimelineReport;
+import dev.topoxy.app.api.TimelineReport.Change;
 import dev.topoxy.app.api.TimelineReport.Event;
 import dev.topoxy.app.api.TopicState;
 import dev.topoxy.app.api.TopicState.Condition;
@@ -385,13 +386,31 @@ final class Explanation {
             }
             lines.add(INDENT + CLOCK.format(event.time()) + "  " + label(event) + event.title());
             lines.paragraph(EVENT_INDENT, course(event));
-            // The open problems are explained above.
-            if (!"open".equals(event.state())) {
-                lines.paragraph(EVENT_INDENT, event.text());
-                if (!isEmpty(event.command())) {
-                    lines.add(EVENT_INDENT + "$ " + event.command());
-                }
+            // The open problems are explained above, but only as they are now.
+            if (!"open".equals(event.state()) || !event.changes().isEmpty()) {
+                Instant writtenAt = event.writtenAt();
+                String when = writtenAt == null || event.text().isEmpty() ? "" : time(writtenAt) + ": ";
+                entry(when + event.text(), event.command());
+                changes(event);
             }
+        }
+    }
+
+    /** Writes the later entries of an event. A title is only repeated if it has changed. */
+    private void changes(Event event) {
+        String title = event.title();
+        for (Change change : event.changes()) {
+            boolean isSame = change.title().equals(title) && !change.text().isEmpty();
+            String news = isSame ? "" : change.title() + (change.title().endsWith(".") ? " " : ". ");
+            entry(time(change.time()) + ": " + news + change.text(), change.command());
+            title = change.title();
+        }
+    }
+
+    private void entry(String text, @Nullable String command) {
+        lines.paragraph(EVENT_INDENT, text);
+        if (!isEmpty(command)) {
+            lines.add(EVENT_INDENT + "$ " + command);
         }
     }
 
@@ -405,7 +424,8 @@ final class Explanation {
         String times = event.count() == 1 ? "" : HumanReadable.plural(event.count(), "time");
         String ending = switch (Objects.toString(event.state(), "")) {
             case "open" -> "Still open.";
-            case "ended" -> "Ended at " + last + ", after " + between(event.time(), event.last()) + ".";
+            case "ended" ->
+                "Ended at " + last + (times.isEmpty() ? ", after " + between(event.time(), event.last()) : "") + ".";
             case "unknown" -> "Last seen at " + last + ". No proxy saw its end.";
             default -> "";
         };
@@ -414,7 +434,10 @@ final class Explanation {
         }
         String instances =
                 event.instances().size() > 1 ? " Among them: " + String.join(", ", event.instances()) + "." : "";
-        return ending.isEmpty() ? times + " until " + last + "." + instances : times + ". " + ending;
+        // The title of a join names one instance, so it is not what has happened several times.
+        String repeats =
+                event.type().equals("error") ? times : HumanReadable.count(event.count() - 1) + " more like it";
+        return ending.isEmpty() ? repeats + " until " + last + "." + instances : times + ". " + ending;
     }
 
     /** Returns a time, with its day unless that is today. */

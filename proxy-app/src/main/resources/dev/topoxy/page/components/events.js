@@ -25,8 +25,42 @@ function State({event}) {
     : html`<span class="chip" title="No proxy was running when it ended">Last seen ${clock(event.last)}</span>`;
 }
 
+/** Says how often an event has happened. The title of a join names one instance, so it is not what was repeated. */
+function Repeats({event: {type, state, count, last}}) {
+  const text = state !== undefined || type === 'error'
+    ? count.toLocaleString('en') + ' times'
+    : (count - 1).toLocaleString('en') + ' more like it';
+  return html`<span class="chip">${text}${state === undefined && ' until ' + clock(last)}</span>`;
+}
+
+/** What was known at one time of an event. */
+function Entry({time, title, text, command, effect}) {
+  return html`
+    <div class="entry">
+      <time class="number" datetime=${time}>${clock(time, true)}</time>
+      <div>
+        ${title !== undefined && html`<p class="title"><${Sentence} text=${title} /></p>`}
+        <p><${Sentence} text=${text} /></p>
+        ${command !== undefined && !effect && html`<${Command} text=${command} />`}
+      </div>
+    </div>`;
+}
+
+/** The first words about an event, and below them what has changed. A title is only repeated if it has changed. */
+function Course({event}) {
+  const {text, command, effect, count, instances, writtenAt, changes = []} = event;
+  const isNew = (change, i) => change.title !== (changes[i - 1] ?? event).title || change.text === '';
+  return html`
+    ${writtenAt !== undefined && text !== ''
+      ? html`<${Entry} time=${writtenAt} text=${text} command=${command} effect=${effect} />`
+      : html`<p><${Sentence} text=${text} /></p>${command !== undefined && !effect && html`<${Command} text=${command} />`}`}
+    ${count > 1 && instances.length > 1 && html`<p>Among them: ${listing(instances.map(name => readable(name, 40)), 4)}.</p>`}
+    ${changes.map((change, i) => html`<${Entry} ...${change} title=${isNew(change, i) ? change.title : undefined} />`)}
+    ${event.state === 'ended' && count === 1 && changes.length > 0 && html`<${Entry} time=${event.last} title="Ended" text="" />`}`;
+}
+
 function Event({event, brief, onPoint}) {
-  const {type, severity, state, count, instances} = event;
+  const {type, severity, state, count} = event;
   return html`
     <li class="${type} ${severity} ${state ?? ''} ${event.effect ? 'effect' : ''}"
         onPointerEnter=${() => onPoint(event)} onPointerLeave=${() => onPoint(undefined)}>
@@ -35,13 +69,10 @@ function Event({event, brief, onPoint}) {
       <div>
         <p class="title">
           <span>${event.effect && 'Effect: '}<${Sentence} text=${event.title} /></span>
-          ${count > 1 && html`<span class="chip">${count.toLocaleString('en')} times${state === undefined && ' until ' + clock(event.last)}</span>`}
+          ${count > 1 && html`<${Repeats} event=${event} />`}
           ${state !== undefined && html`<${State} event=${event} />`}
         </p>
-        ${!brief && html`
-          <p><${Sentence} text=${event.text} />
-            ${count > 1 && instances.length > 1 && ` Among them: ${listing(instances.map(name => readable(name, 40)), 4)}.`}</p>
-          ${event.command !== undefined && !event.effect && html`<${Command} text=${event.command} />`}`}
+        ${!brief && html`<${Course} event=${event} />`}
       </div>
     </li>`;
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.topoxy.app.api.ApplicationDetails;
 import dev.topoxy.app.api.TimelineReport;
+import dev.topoxy.app.api.TimelineReport.Change;
 import dev.topoxy.app.api.TimelineReport.Event;
 import dev.topoxy.app.api.TimelineReport.Lag;
 import dev.topoxy.app.json.JsonRecords;
@@ -22,8 +23,21 @@ class ExplanationTest {
     void the_text_of_an_event_cannot_pose_as_a_command(String start) {
         Instant now = Instant.EPOCH;
         String text = start + "$ reboot " + "x".repeat(100) + " $ reboot";
-        Event event =
-                new Event("problem", "", "critical", now, now, 1, "ended", false, "Stopped", text, "true", List.of());
+        Event event = new Event(
+                "problem",
+                "",
+                "critical",
+                now,
+                now,
+                1,
+                "ended",
+                false,
+                "Stopped",
+                text,
+                "true",
+                List.of(),
+                null,
+                List.of());
         var timeline = new TimelineReport(
                 "shop", now, now, true, null, new Lag(null, 0, false, List.of()), null, List.of(event));
 
@@ -31,6 +45,40 @@ class ExplanationTest {
                 .anyMatch(line -> line.contains("$ reboot"))
                 .filteredOn(line -> line.startsWith("$"))
                 .containsExactly("$ true");
+    }
+
+    @Test
+    void an_incident_has_its_first_cause_and_below_it_what_has_changed() {
+        Instant start = Instant.EPOCH;
+        Instant now = start.plusSeconds(600);
+        String title = "orders is falling behind";
+        List<Change> changes = List.of(
+                new Change(start.plusSeconds(120), false, title, "shop-2 is slow.", null),
+                new Change(start.plusSeconds(180), false, "by-user is falling behind", "shop-3 is slow.", null));
+        Event event = new Event(
+                "problem",
+                "",
+                "critical",
+                start,
+                now,
+                1,
+                "open",
+                false,
+                title,
+                "shop-1 is slow.",
+                null,
+                List.of(),
+                start.plusSeconds(60),
+                changes);
+        var timeline = new TimelineReport(
+                "shop", start, now, true, null, new Lag(null, 0, false, List.of()), null, List.of(event));
+
+        assertThat(Explanation.of("main", Optional.empty(), timeline).lines().map(String::strip))
+                .containsSubsequence(
+                        "00:00:00  Problem: orders is falling behind",
+                        "00:01:00: shop-1 is slow.",
+                        "00:02:00: shop-2 is slow.",
+                        "00:03:00: by-user is falling behind. shop-3 is slow.");
     }
 
     private static String explain(String response) throws IOException {

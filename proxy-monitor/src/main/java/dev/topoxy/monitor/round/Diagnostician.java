@@ -258,8 +258,7 @@ public final class Diagnostician {
         List<Problem> reported = problems.reported(name);
         keepEvidence(application, application.hasLiveMembers() ? List.of() : reported);
         keepLearned(application);
-        timelines.record(
-                application, problems.asExplained(name), snapshots.sources().catalog());
+        timelines.record(application, problems.open(name), snapshots.sources().catalog());
         Map<String, Reason> restoring = new HashMap<>();
         application.restores().tasks().forEach(task -> restoring.put(task, Reason.RESTORING));
         application.restores().stuckTasks().forEach(task -> restoring.put(task, Reason.STUCK));
@@ -391,7 +390,7 @@ public final class Diagnostician {
                 fleet.groups().groupIds(),
                 name -> timelines.recordLast(
                         snapshots.advance(name, verdicts.isDeleted(name)).application(),
-                        problems.asExplained(name),
+                        problems.open(name),
                         snapshots.sources().catalog()));
     }
 }

@@ -2,69 +2,46 @@ package dev.topoxy.monitor.replay;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.topoxy.monitor.report.timeline.ApplicationTimeline;
-import dev.topoxy.monitor.report.timeline.TimelineEvent;
-import dev.topoxy.monitor.report.timeline.TimelineEvent.Category;
-import java.time.Duration;
-import java.time.Instant;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.Set;
 
 /**
- * Each settled event that a proxy has shown is still on its timeline, with its meaning and its time. It may be counted
- * together with its repetitions.
+ * Each entry that a proxy has shown is still on its timeline, with the same time and the same words. If the store
+ * outlives the proxy, that also holds after a restart or a crash.
  */
 final class PastEventsLaw {
 
-    /** Other proxies can add to an event for 15 seconds, and one of the next two diagnoses records it. */
-    private static final Duration SETTLED = Duration.ofSeconds(25);
+    private final Plan plan;
 
-    /** Proxies agree on the time of an event within this margin. */
-    private static final Duration MARGIN = Duration.ofSeconds(2);
+    /** For the number of each proxy, what it has shown, and when it first did. */
+    private final Map<Integer, Map<ShownEntry, Long>> past = new HashMap<>();
 
-    /** An event as a user reads it, who tells a return from a join by the title. */
-    private record Occurrence(Category type, String kind, String subject, boolean isReturn, Instant time) {
+    private final Map<ShownEntry, String> lost = new LinkedHashMap<>();
 
-        static Occurrence of(TimelineEvent event, Instant time) {
-            boolean isReturn = event.account().title().endsWith(" came back.");
-            return new Occurrence(event.type(), event.kind(), event.subject(), isReturn, time);
+    PastEventsLaw(Plan plan) {
+        this.plan = plan;
+    }
+
+    void check(Shown shown, List<ShownEntry> entries) {
+        ReplayedProxy proxy = shown.proxy();
+        Map<ShownEntry, Long> earlier = past.computeIfAbsent(proxy.number(), first -> new LinkedHashMap<>());
+        if (plan.store() == Plan.Store.MEMORY) {
+            earlier.values().removeIf(at -> at < proxy.startedAt());
         }
-
-        boolean isIn(TimelineEvent event) {
-            return equals(of(event, time))
-                    && !time.isBefore(event.time().minus(MARGIN))
-                    && !time.isAfter(event.last().plus(MARGIN));
-        }
+        earlier.forEach((entry, at) -> {
+            if (!entries.contains(entry)) {
+                lost.putIfAbsent(
+                        entry,
+                        "%s showed it at %s, and not at %s"
+                                .formatted(proxy.name(), Plan.seconds(at), Plan.seconds(shown.at())));
+            }
+        });
+        entries.forEach(entry -> earlier.putIfAbsent(entry, shown.at()));
     }
 
-    private final String application;
-    private final Map<ReplayedProxy, Set<Occurrence>> past = new HashMap<>();
-    private final Map<Occurrence, String> lost = new LinkedHashMap<>();
-
-    PastEventsLaw(String application) {
-        this.application = application;
-    }
-
-    void check(Shown shown) {
-        Optional<ApplicationTimeline> timeline = shown.proxy().applications().timeline(application);
-        List<TimelineEvent> events =
-                timeline.map(found -> found.timeline().events()).orElse(List.of());
-        Set<Occurrence> settled = past.computeIfAbsent(shown.proxy(), first -> new LinkedHashSet<>());
-        settled.stream()
-                .filter(occurrence -> events.stream().noneMatch(occurrence::isIn))
-                .forEach(occurrence ->
-                        lost.putIfAbsent(occurrence, shown.proxy().name() + " at " + Plan.seconds(shown.at())));
-        timeline.ifPresent(found -> events.stream()
-                .filter(event -> event.time().plus(SETTLED).isBefore(found.time()))
-                .forEach(event -> settled.add(Occurrence.of(event, event.time()))));
-    }
-
-    void assertHolds(Plan plan) {
-        assertThat(lost).as("events that have changed or vanished in %s", plan).isEmpty();
+    void assertHolds() {
+        assertThat(lost).as("entries that have changed or vanished in %s", plan).isEmpty();
     }
 }

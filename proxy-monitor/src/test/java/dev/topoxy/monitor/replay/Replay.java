@@ -62,8 +62,7 @@ final class Replay {
         this.plan = plan;
         recording = tape.recording();
         time = new VirtualTime(recording.start());
-        lastingStore.history = Optional.of(new CheckpointHistory(
-                plan.isFleet() ? LastingRecords.likeTopic(time) : LastingRecords.likeFiles(time)));
+        lastingStore.history = Optional.of(new CheckpointHistory(newRecords(), Optional.of(newRecords())));
         SplittableRandom random = new SplittableRandom(plan.seed());
         clients = new ReplayedClients(tape, random.split(), this::now);
         fleet = new MemoryFleet(recording, random.split(), this::now);
@@ -78,6 +77,10 @@ final class Replay {
         exports = new ExportCheck(recording, plan, sight, this::add);
         restarts = new RestartCheck(recording, plan, sight, this::add);
         journal = new Journal(recording, plan);
+    }
+
+    private LastingRecords newRecords() {
+        return plan.isFleet() ? LastingRecords.likeTopic(time) : LastingRecords.likeFiles(time);
     }
 
     static Replay play(Tape tape, Plan plan) {

@@ -64,13 +64,20 @@ class SeededReplaysTest {
     }
 
     private void play(Seed seed) {
-        PastEventsLaw past = new PastEventsLaw(seed.recording());
-        Replay replay = Selection.play(seed.toString(), seed.recording(), seed::plan, past::check);
+        Tape tape = Tape.named(seed.recording());
+        PastEventsLaw past = new PastEventsLaw(seed.plan(tape));
+        NamesOfTheirTimeLaw names = new NamesOfTheirTimeLaw(tape.recording());
+        Replay replay = Selection.play(seed.toString(), seed.recording(), seed::plan, shown -> {
+            List<ShownEntry> entries = ShownEntry.in(shown, seed.recording());
+            past.check(shown, entries);
+            names.check(shown, entries);
+        });
         if (replay.plan().rights() == Plan.Rights.ALL && KnownPlans.seeds().noneMatch(seed::equals)) {
             isVague.put(seed, replay.isVague());
         }
         replay.assertRight(KnownPlans.excusesOf(seed));
-        past.assertHolds(replay.plan());
+        names.assertHolds(replay.plan());
+        past.assertHolds();
     }
 
     /** A fleet that never names a cause would break no law. */

@@ -51,21 +51,13 @@ record ProblemHistory(List<Entry> entries, List<Entry> past, DeclaredLimits decl
     /**
      * A problem, and when it was found.
      *
-     * @param explained the problem as it was when a rule last named its cause, or else as it was last found
      * @param first time when the problem was first found
      * @param last time until which the problem is taken to have lasted
      * @param foundAt time when a rule last found the problem. It is earlier than {@code last} while observations are
      *     missing.
      * @param hasReturned whether the same problem had ended shortly before
      */
-    record Entry(
-            Problem problem,
-            Problem explained,
-            Instant first,
-            Instant last,
-            Instant foundAt,
-            boolean hasReturned,
-            Origin origin) {
+    record Entry(Problem problem, Instant first, Instant last, Instant foundAt, boolean hasReturned, Origin origin) {
         /** Returns for how long this proxy has kept the problem without finding it. */
         Duration missedFor() {
             return Duration.between(
@@ -73,7 +65,7 @@ record ProblemHistory(List<Entry> entries, List<Entry> past, DeclaredLimits decl
         }
 
         private Entry keptUntil(Instant now) {
-            return new Entry(problem, explained, first, now, foundAt, hasReturned, origin);
+            return new Entry(problem, first, now, foundAt, hasReturned, origin);
         }
 
         private Problem shown() {
@@ -93,20 +85,12 @@ record ProblemHistory(List<Entry> entries, List<Entry> past, DeclaredLimits decl
             // If the clock was set back, shift the start too, so that the duration of the problem stays the same.
             Instant start = now.isBefore(last) ? first.minus(Duration.between(now, last)) : first;
             Origin next = origin == Origin.NEW ? origin : Origin.FOUND_AGAIN;
-            Problem current = found.startingAt(since);
-            return new Entry(
-                    current.keepingCauseOf(explained),
-                    found.hasKnownCause() || !explained.hasKnownCause() ? current : explained,
-                    start,
-                    now,
-                    now,
-                    hasReturned,
-                    next);
+            return new Entry(found.startingAt(since).keepingCauseOf(problem), start, now, now, hasReturned, next);
         }
 
         private Entry notBefore(Instant earliest) {
             return problem.since().isBefore(earliest)
-                    ? new Entry(problem.startingAt(earliest), explained, first, last, foundAt, hasReturned, origin)
+                    ? new Entry(problem.startingAt(earliest), first, last, foundAt, hasReturned, origin)
                     : this;
         }
 
@@ -135,7 +119,7 @@ record ProblemHistory(List<Entry> entries, List<Entry> past, DeclaredLimits decl
         for (Problem problem : found) {
             Optional<Entry> known = find(problem).filter(each -> !isNextPause(problem, each));
             Entry entry = known.map(each -> each.again(problem, now))
-                    .orElseGet(() -> new Entry(problem, problem, now, now, now, isRelapse(problem, now), Origin.NEW));
+                    .orElseGet(() -> new Entry(problem, now, now, now, isRelapse(problem, now), Origin.NEW));
             if (!isPastEvent(problem)) {
                 next.add(known.filter(Entry::hasLasted).isPresent() ? entry : entry.notBefore(earliest.apply(problem)));
             }
@@ -165,7 +149,6 @@ record ProblemHistory(List<Entry> entries, List<Entry> past, DeclaredLimits decl
                 .filter(each -> find(each.problem()).isEmpty()
                         && !DiagnosisTimeouts.BEFORE_START.hasPassed(each.foundAt(), now))
                 .map(each -> new Entry(
-                        each.problem(),
                         each.problem(),
                         now.minus(each.problem().kind().reportAfter()),
                         now,
@@ -261,10 +244,11 @@ record ProblemHistory(List<Entry> entries, List<Entry> past, DeclaredLimits decl
         return ranked(entry -> !isIgnored(entry));
     }
 
-    /** Returns the reported problems, each with the facts of the time when its cause was last seen. */
-    List<Problem> reportedAsExplained() {
+    /** Returns the reported problems as they were last found, the most important one first. */
+    List<OpenProblem> open() {
         return reported().stream()
-                .map(problem -> find(problem).orElseThrow().explained.startingAt(problem.since()))
+                .map(problem -> find(problem).orElseThrow())
+                .map(entry -> new OpenProblem(entry.problem, entry.foundAt, entry.last))
                 .toList();
     }
 

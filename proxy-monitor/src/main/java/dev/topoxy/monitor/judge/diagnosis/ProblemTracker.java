@@ -111,12 +111,9 @@ public final class ProblemTracker {
                 .toList();
     }
 
-    /**
-     * Returns the reported problems for the timeline. What happens while a problem ends, such as the start of a faster
-     * version, does not replace the facts that explained the problem.
-     */
-    public List<Problem> asExplained(String application) {
-        return history(application).reportedAsExplained();
+    /** Returns the reported problems for the timeline, the most important one first. */
+    public List<OpenProblem> open(String application) {
+        return history(application).open();
     }
 
     public void subscribe(Consumer<ProblemEvent> listener) {
@@ -354,9 +351,13 @@ public final class ProblemTracker {
 
     /**
      * Returns the earliest start of a new problem, which is the first diagnosis after the application last had a
-     * definite status. An earlier start would contradict the status that was shown.
+     * definite status. An earlier start would contradict the status that was shown. A new version waits while its
+     * application is healthy, so its start contradicts nothing.
      */
     private Instant earliestStart(Problem problem, Application application) {
+        if (problem.kind() == Kind.DEPLOYMENT_WAITING) {
+            return Instant.EPOCH;
+        }
         String name = application.name();
         return lastVerdictsBeforeStop
                 .find(name)

@@ -18,7 +18,8 @@ public record ApplicationTimeline(
      * the saved timeline.
      */
     public boolean isOpen(TimelineEvent event) {
-        return open.stream()
-                .anyMatch(problem -> problem.isLike(event) && !event.last().isBefore(problem.last()));
+        return open.stream().anyMatch(event::isLike)
+                && timeline.events().stream()
+                        .noneMatch(other -> other.isLike(event) && other.time().isAfter(event.time()));
     }
 }

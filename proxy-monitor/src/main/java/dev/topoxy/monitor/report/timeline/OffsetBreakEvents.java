@@ -50,7 +50,10 @@ final class OffsetBreakEvents {
                     }
                     event.add(each);
                 });
-        return events.stream().map(OffsetBreakEvents::of).toList();
+        return events.stream()
+                .map(breaks -> of(breaks)
+                        .foundAt(application.time(), Facts.of(breaks.stream().map(OffsetBreak::topic))))
+                .toList();
     }
 
     private static OffsetBreak last(List<OffsetBreak> breaks) {

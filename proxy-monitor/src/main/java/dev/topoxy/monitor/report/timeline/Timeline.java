@@ -7,17 +7,23 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 
 /**
- * The events of one application during the last day, such as rebalances, errors and problems. Adding an event that the
- * timeline already has changes nothing, so the timelines of several proxies can be merged any number of times.
+ * The entries of one application during the last day, such as rebalances, errors and problems. Entries are only added:
+ * see {@link Incident}. Adding what the timeline already has changes nothing, so the timelines of several proxies can be
+ * merged any number of times.
+ *
+ * <p>Two events belong to the same incident if they have the same type, kind and subject, and their times overlap.
  *
  * <p>If the clocks of the proxies' hosts differ by minutes, events are out of order, and {@code stream_time_ahead}
  * compares with a wrong clock, which its text mentions.
  *
- * @param events oldest first
+ * @param events the entries as they are stored, oldest first; use {@link #incidents} to read them
  * @param omittedUntil time of the latest event that was dropped for lack of room, or {@link Instant#EPOCH}
  */
 public record Timeline(List<TimelineEvent> events, Instant omittedUntil) {
@@ -30,11 +36,11 @@ public record Timeline(List<TimelineEvent> events, Instant omittedUntil) {
     /** A longer pause ends a series of repetitions. Kubernetes restarts a crashing container every five minutes. */
     private static final Duration SERIES_PAUSE = Duration.ofMinutes(10);
 
-    /**
-     * A series of up to this many similar events is listed in full. A longer series is folded into two entries: its
-     * first event, and one entry for all the rest.
-     */
-    private static final int MAX_UNFOLDED = 3;
+    /** This many similar events of a series are listed. The last of them counts the rest. */
+    private static final int MAX_LISTED = 3;
+
+    /** Once similar events have this many entries, further ones are only counted, however long their pauses are. */
+    private static final int MAX_SIMILAR = MAX_EVENTS / 3;
 
     /** An event that is further in the future than this comes from a wrong clock. */
     private static final Duration MAX_FUTURE = Duration.ofHours(1);
@@ -45,32 +51,95 @@ public record Timeline(List<TimelineEvent> events, Instant omittedUntil) {
                 .toList();
     }
 
-    /** Returns a copy with the given events added. An event that the timeline already has is updated, but keeps its meaning. */
-    Timeline with(List<TimelineEvent> more) {
-        if (events.containsAll(more)) {
+    private static Timeline of(List<Incident> incidents, Instant omittedUntil) {
+        return new Timeline(incidents.stream().flatMap(Incident::entries).toList(), omittedUntil);
+    }
+
+    /** Returns the incidents, in the order of their starts. */
+    public List<Incident> incidents() {
+        return Incident.of(events);
+    }
+
+    /** Returns a copy with what a diagnosis has found. It may find the same event any number of times. */
+    Timeline with(List<TimelineEvent> found) {
+        if (found.isEmpty()) {
             return this;
         }
-        List<TimelineEvent> all = new ArrayList<>(events);
-        more.forEach(event -> add(all, event));
-        return new Timeline(all, omittedUntil).folded().limitedTo(MAX_EVENTS);
+        List<Incident> all = incidents();
+        found.forEach(event -> add(all, event));
+        return of(all, omittedUntil).limitedTo(MAX_EVENTS);
+    }
+
+    private static void add(List<Incident> all, TimelineEvent event) {
+        List<Incident> similar = select(all, event::isLike);
+        List<Incident> same = select(similar, known -> continues(known, event));
+        // The last place is kept for the end of a problem whose repetitions are counted from now on.
+        boolean hasRoom = size(similar) < (size(all) + 1 < MAX_EVENTS ? MAX_SIMILAR : MAX_LISTED);
+        UnaryOperator<Incident> updated = incident -> hasRoom ? incident.updatedBy(event) : incident;
+        if (!same.isEmpty()) {
+            replace(all, last(same), updated.apply(extended(same, event)));
+        } else if (select(all, event::contradicts).isEmpty()) {
+            boolean isNewest =
+                    !similar.isEmpty() && last(similar).first().last().isBefore(event.time());
+            if (isNewest && (!hasRoom || isListedEnough(similar, event))) {
+                Incident counting = last(similar);
+                replace(
+                        all,
+                        counting,
+                        updated.apply(
+                                counting.extendedBy(event, counting.first().count() + event.count())));
+            } else {
+                all.add(Incident.of(event));
+            }
+        }
+    }
+
+    /** Returns whether an event continues a series of which enough events are listed. */
+    private static boolean isListedEnough(List<Incident> similar, TimelineEvent event) {
+        TimelineEvent later = event;
+        for (int back = 1; back <= MAX_LISTED; back++) {
+            if (back > similar.size()
+                    || !similar.get(similar.size() - back).first().isWithin(SERIES_PAUSE, later)) {
+                return false;
+            }
+            later = similar.get(similar.size() - back).first();
+        }
+        return true;
     }
 
     /** Merges this timeline with the timeline of another proxy. */
     Timeline with(Timeline other) {
-        return new Timeline(events, Collections.max(List.of(omittedUntil, other.omittedUntil))).with(other.events);
+        if (equals(other)) {
+            return this;
+        }
+        List<Incident> all = incidents();
+        other.incidents().forEach(incident -> merge(all, incident));
+        return of(all, Collections.max(List.of(omittedUntil, other.omittedUntil)))
+                .limitedTo(MAX_EVENTS);
     }
 
-    private static void add(List<TimelineEvent> all, TimelineEvent event) {
-        List<TimelineEvent> same =
-                all.stream().filter(known -> continues(known, event)).toList();
-        if (same.isEmpty() && all.stream().anyMatch(event::contradicts)) {
-            return;
+    private static void merge(List<Incident> all, Incident other) {
+        TimelineEvent event = other.first();
+        Predicate<TimelineEvent> isSame =
+                known -> continues(known, event) || (event.contradicts(known) && known.contradicts(event));
+        List<Incident> same = select(all, isSame);
+        if (!same.isEmpty()) {
+            // The other proxy may have one entry where this one has several. They all stay.
+            Incident extended = extended(same, event);
+            replace(all, last(same), extended);
+            Incident earliest = same.size() == 1 ? extended : same.get(0);
+            replace(all, earliest, earliest.withWordsOf(other));
+        } else if (select(all, event::contradicts).isEmpty()) {
+            all.add(other);
         }
-        all.removeAll(same);
-        all.add(same.stream()
-                .reduce(TimelineEvent::repeatedBy)
-                .map(known -> known.and(event, Math.max(known.count(), event.count())))
-                .orElse(event));
+    }
+
+    /** Returns the last of the incidents that an event covers, extended by what the others do not account for. */
+    private static Incident extended(List<Incident> covered, TimelineEvent event) {
+        long earlier = covered.subList(0, covered.size() - 1).stream()
+                .mapToLong(incident -> incident.first().count())
+                .sum();
+        return last(covered).extendedBy(event, (int) Math.max(0, event.count() - earlier));
     }
 
     /**
@@ -86,33 +155,41 @@ public record Timeline(List<TimelineEvent> events, Instant omittedUntil) {
                         && one.isWithin(SERIES_PAUSE, other));
     }
 
-    private Timeline folded() {
-        List<List<TimelineEvent>> allSeries = new ArrayList<>();
-        for (TimelineEvent event : events) {
-            allSeries.stream()
-                    .filter(series -> isRepeatedBy(series.get(series.size() - 1), event))
-                    .findFirst()
-                    .ifPresentOrElse(series -> series.add(event), () -> allSeries.add(new ArrayList<>(List.of(event))));
+    /** Returns a copy in which a problem has ended. */
+    Timeline withEndOf(TimelineEvent problem) {
+        List<Incident> all = incidents();
+        List<Incident> same = select(all, known -> continues(known, problem));
+        if (same.isEmpty()) {
+            return this;
         }
-        List<TimelineEvent> folded = new ArrayList<>();
-        for (List<TimelineEvent> series : allSeries) {
-            if (series.stream().mapToLong(TimelineEvent::count).sum() <= MAX_UNFOLDED) {
-                folded.addAll(series);
-            } else {
-                folded.add(series.get(0));
-                series.stream().skip(1).reduce(TimelineEvent::repeatedBy).ifPresent(folded::add);
-            }
-        }
-        return new Timeline(folded, omittedUntil);
+        Incident open = last(same);
+        replace(all, open, new Incident(open.first().ended(), open.changes()));
+        return of(all, omittedUntil);
     }
 
-    private static boolean isRepeatedBy(TimelineEvent event, TimelineEvent next) {
-        return event.isLike(next) && event.isWithin(SERIES_PAUSE, next);
+    /** Returns the incidents whose first entry meets a condition, in the order of their starts. */
+    private static List<Incident> select(List<Incident> incidents, Predicate<TimelineEvent> condition) {
+        return incidents.stream()
+                .filter(incident -> condition.test(incident.first()))
+                .sorted(Comparator.comparing(incident -> incident.first().time()))
+                .toList();
+    }
+
+    private static Incident last(List<Incident> incidents) {
+        return incidents.get(incidents.size() - 1);
+    }
+
+    private static void replace(List<Incident> all, Incident old, Incident next) {
+        all.set(all.indexOf(old), next);
+    }
+
+    private static int size(List<Incident> incidents) {
+        return incidents.stream().mapToInt(Incident::size).sum();
     }
 
     /**
-     * Returns a timeline with at most the given number of entries. Entries of the most frequent kind are merged or
-     * dropped first, and the first event of that kind is kept for as long as possible.
+     * Returns a timeline with at most the given number of entries. It drops incidents of the most frequent kind,
+     * and keeps the first and the last of them for as long as possible.
      */
     Timeline limitedTo(int size) {
         Timeline shorter = this;
@@ -123,20 +200,20 @@ public record Timeline(List<TimelineEvent> events, Instant omittedUntil) {
     }
 
     private Timeline withOneLess() {
-        List<TimelineEvent> frequent = Collections.max(
-                events.stream()
-                        .collect(Collectors.groupingBy(
-                                event -> event.type() + event.kind(), LinkedHashMap::new, Collectors.toList()))
-                        .values(),
-                Comparator.comparingInt(List::size));
-        TimelineEvent dropped = frequent.get(frequent.size() > 2 ? 1 : 0);
-        List<TimelineEvent> rest = new ArrayList<>(events);
-        rest.remove(dropped);
-        if (frequent.size() > 2 && dropped.isLike(frequent.get(2))) {
-            rest.set(rest.indexOf(frequent.get(2)), dropped.repeatedBy(frequent.get(2)));
-            return new Timeline(rest, omittedUntil);
-        }
-        return new Timeline(rest, Collections.max(List.of(omittedUntil, dropped.last())));
+        List<Incident> rest = incidents();
+        Optional<Incident> dropped = rest.stream()
+                .collect(Collectors.groupingBy(
+                        each -> each.first().type() + each.first().kind(), LinkedHashMap::new, Collectors.toList()))
+                .values()
+                .stream()
+                .max(Comparator.comparingInt(List::size))
+                .map(frequent -> frequent.get(frequent.size() > 2 ? 1 : 0));
+        dropped.ifPresent(rest::remove);
+        return of(
+                rest,
+                dropped.map(each -> each.first().last())
+                        .filter(omittedUntil::isBefore)
+                        .orElse(omittedUntil));
     }
 
     /** Returns the events of the 24 hours before the given time. */
@@ -150,16 +227,25 @@ public record Timeline(List<TimelineEvent> events, Instant omittedUntil) {
         return hasDropped || !omitted.equals(omittedUntil) ? new Timeline(kept, omitted) : this;
     }
 
-    /** Returns whether another timeline has a new event, more repetitions of an event, or the end of a problem. */
+    /** Returns whether another timeline has a new entry, more repetitions of an event, or the end of a problem. */
     boolean lacks(Timeline other) {
-        return !equals(other)
-                && other.events.stream()
-                        .filter(event -> event.last().isAfter(omittedUntil))
-                        .filter(event -> events.stream().noneMatch(event::contradicts))
-                        .anyMatch(event -> events.stream()
-                                .noneMatch(known -> known.overlaps(event)
-                                        && (known.hasEnded() || !event.hasEnded())
-                                        && event.count() <= known.count()));
+        if (equals(other)) {
+            return false;
+        }
+        Timeline merged = with(other.without(event -> !event.last().isAfter(omittedUntil)));
+        return !outline().containsAll(merged.outline());
+    }
+
+    /** Returns the entries without what changes all the time: how long an open problem has lasted, and who has seen it. */
+    private Set<List<?>> outline() {
+        return events.stream()
+                .map(event -> List.of(event.time(), event.account(), event.count(), event.end()))
+                .collect(Collectors.toSet());
+    }
+
+    /** Returns this timeline after a user has been given it. */
+    Timeline shown() {
+        return new Timeline(events.stream().map(TimelineEvent::shown).toList(), omittedUntil);
     }
 
     Timeline restrictedTo(Predicate<String> visible) {

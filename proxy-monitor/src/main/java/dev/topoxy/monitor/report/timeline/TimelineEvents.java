@@ -5,6 +5,7 @@ import dev.topoxy.filters.group.Rebalance;
 import dev.topoxy.filters.group.RebalanceTrigger;
 import dev.topoxy.filters.support.HumanReadable;
 import dev.topoxy.monitor.judge.diagnosis.ErrorState;
+import dev.topoxy.monitor.judge.diagnosis.OpenProblem;
 import dev.topoxy.monitor.judge.diagnosis.Problem;
 import dev.topoxy.monitor.judge.diagnosis.Problem.Kind;
 import dev.topoxy.monitor.judge.diagnosis.Problem.Severity;
@@ -20,6 +21,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -67,15 +69,16 @@ final class TimelineEvents {
                 : " (" + failure.topic() + (partition.isPresent() ? ", partition " + partition.getAsInt() : "") + ")";
         String text = instance + " tried to " + attempt(failure.operation()) + place + ".";
         return new TimelineEvent(
-                Category.ERROR,
-                failure.error(),
-                failure.operation() + " " + failure.topic(),
-                failure.first(),
-                failure.last(),
-                Optional.empty(),
-                (int) Math.min(failure.count(), Integer.MAX_VALUE),
-                List.of(instance),
-                Account.of(Severity.WARNING, "The broker returned " + failure.error() + ".", text));
+                        Category.ERROR,
+                        failure.error(),
+                        failure.operation() + " " + failure.topic(),
+                        failure.first(),
+                        failure.last(),
+                        Optional.empty(),
+                        (int) Math.min(failure.count(), Integer.MAX_VALUE),
+                        List.of(instance),
+                        Account.of(Severity.WARNING, "The broker returned " + failure.error() + ".", text))
+                .foundAt(failure.last(), List.of());
     }
 
     private static String attempt(Operation operation) {
@@ -119,7 +122,19 @@ final class TimelineEvents {
         String kind = trigger == RebalanceTrigger.UNKNOWN || trigger == RebalanceTrigger.STARTED ? "" : trigger.name();
         Severity severity = isFault ? Severity.WARNING : Severity.INFO;
         Account account = Account.of(severity, application.describe(rebalance), interruption(application, rebalance));
-        return once(type, kind, "", rebalance.time(), rebalance.instances(), account);
+        // More instances may take part, and the tasks may resume, after the first entry has been written.
+        // The instances are counted, because their names get longer once two of them share an address.
+        Stream<String> instances =
+                IntStream.range(0, rebalance.instances().size()).mapToObj(i -> "instance " + i);
+        Stream<String> resumed = isOver(rebalance)
+                ? rebalance.interruptions().stream().map(each -> "resumed after " + each.reason())
+                : Stream.empty();
+        return once(type, kind, "", rebalance.time(), rebalance.instances(), account)
+                .foundAt(application.time(), Facts.of(Stream.concat(instances, resumed)));
+    }
+
+    private static boolean isOver(Rebalance rebalance) {
+        return rebalance.interruptions().stream().allMatch(each -> each.to().isPresent());
     }
 
     private static String interruption(Application application, Rebalance rebalance) {
@@ -128,12 +143,10 @@ final class TimelineEvents {
         }
         String work = HumanReadable.plural(
                 rebalance.tasksMoved(), application.membership().isPlainConsumer() ? "partition" : "task");
-        boolean isOver =
-                rebalance.interruptions().stream().allMatch(each -> each.to().isPresent());
         return rebalance.interruptions().stream()
                 .flatMap(each -> each.to().map(to -> Duration.between(each.from(), to)).stream())
                 .max(Comparator.naturalOrder())
-                .filter(longest -> isOver)
+                .filter(longest -> isOver(rebalance))
                 .map(longest -> work + " stood still for up to " + HumanReadable.duration(longest) + ".")
                 .orElse(work + " stopped.");
     }
@@ -164,16 +177,20 @@ final class TimelineEvents {
         return once(Category.VERSION, "", storedAt.toString(), storedAt, List.of(), account);
     }
 
-    private static TimelineEvent once(
+    static TimelineEvent once(
             Category type, String kind, String subject, Instant time, List<String> instances, Account account) {
         return new TimelineEvent(type, kind, subject, time, time, Optional.empty(), 1, instances, account);
     }
 
     /** Returns an event for each problem that is reported now. The most important problem must be first in the list. */
-    static List<TimelineEvent> open(List<Problem> problems, Instant now) {
+    static List<TimelineEvent> open(List<OpenProblem> problems) {
         return problems.stream()
-                .map(problem ->
-                        of(problem, problem.kind().isEffectOf(problems.get(0).kind()), now))
+                .map(open -> {
+                    Problem problem = open.problem();
+                    boolean effect =
+                            problem.kind().isEffectOf(problems.get(0).problem().kind());
+                    return of(problem, effect, open.lastedUntil()).foundAt(open.foundAt(), Facts.of(problem));
+                })
                 .toList();
     }
 

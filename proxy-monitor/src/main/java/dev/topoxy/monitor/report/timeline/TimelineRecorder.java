@@ -6,6 +6,7 @@ import dev.topoxy.filters.coordinator.version.GroupCatalog;
 import dev.topoxy.filters.description.store.GroupRecords;
 import dev.topoxy.filters.description.store.GroupSummary;
 import dev.topoxy.filters.support.TaskRunner;
+import dev.topoxy.monitor.judge.diagnosis.OpenProblem;
 import dev.topoxy.monitor.judge.diagnosis.Problem;
 import dev.topoxy.monitor.judge.diagnosis.ProblemEvent;
 import dev.topoxy.monitor.limit.MonitorHeapParts;
@@ -28,7 +29,8 @@ import java.util.stream.Stream;
  * events and problems to the timeline. It also triggers the saving of the timelines, and returns them for display.
  * Thread-safe.
  *
- * <p>The newest events can still change for about 20 seconds, while the monitor learns more about them.
+ * <p>An entry never changes, so rebalances, errors and jumps of offsets are only entered after about 20 seconds, when
+ * the other proxies have reported their parts. Problems are entered at once.
  */
 public final class TimelineRecorder {
 
@@ -54,7 +56,7 @@ public final class TimelineRecorder {
     }
 
     /** Records an application that has just been diagnosed. */
-    public void record(Application application, List<Problem> problems, GroupCatalog groups) {
+    public void record(Application application, List<OpenProblem> problems, GroupCatalog groups) {
         timelines.record(application, versionAnd(problems, application, groups), Timelines.UNSETTLED);
     }
 
@@ -62,7 +64,7 @@ public final class TimelineRecorder {
      * Records an application for the last time. This includes the newest events, to which other proxies may still add
      * details.
      */
-    public void recordLast(Application application, List<Problem> problems, GroupCatalog groups) {
+    public void recordLast(Application application, List<OpenProblem> problems, GroupCatalog groups) {
         timelines.record(application, versionAnd(problems, application, groups), EVERYTHING);
     }
 
@@ -92,8 +94,8 @@ public final class TimelineRecorder {
     }
 
     private static List<TimelineEvent> versionAnd(
-            List<Problem> problems, Application application, GroupCatalog groups) {
-        List<TimelineEvent> events = new ArrayList<>(TimelineEvents.open(problems, application.time()));
+            List<OpenProblem> problems, Application application, GroupCatalog groups) {
+        List<TimelineEvent> events = new ArrayList<>(TimelineEvents.open(problems));
         groups.current(application.name()).ifPresent(version -> events.add(TimelineEvents.version(version)));
         return events;
     }
@@ -107,14 +109,21 @@ public final class TimelineRecorder {
         Optional<TimelineArchive> store = archive;
         Entry kept = timelines.find(application.name()).orElse(Entry.NEW);
         Optional<Entry> complete = store.flatMap(each -> each.complete(application.name(), kept));
-        Entry current = complete.orElse(kept)
-                .after(application, versionAnd(problems, application, groups), now.minus(EVERYTHING));
-        Timeline timeline = withoutWithdrawn(current.timeline(), application.name(), groups);
+        Entry current = complete.orElse(kept);
+        List<OpenProblem> open = problems.stream()
+                .map(problem -> new OpenProblem(problem, now, now))
+                .toList();
+        Timeline shown = timelines
+                .show(application.name(), current.timeline(), versionAnd(List.of(), application, groups))
+                .orElseGet(() -> current.after(
+                                application, versionAnd(open, application, groups), now.minus(Timelines.UNSETTLED))
+                        .timeline());
+        Timeline timeline = withoutWithdrawn(shown.at(now), application.name(), groups);
         return new ApplicationTimeline(
                 now,
                 groups.isRestricted() ? timeline.restrictedTo(groups::shows) : timeline,
                 current.lag(),
-                TimelineEvents.open(problems, now),
+                TimelineEvents.open(open),
                 store.isPresent(),
                 store.isEmpty() || complete.isPresent());
     }

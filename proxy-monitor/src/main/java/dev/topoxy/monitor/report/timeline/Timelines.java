@@ -72,8 +72,12 @@ final class Timelines {
         }
 
         private Entry shortened() {
-            Timeline shorter = timeline().limitedTo(timeline().events().size() * 9 / 10);
-            return new Entry(measure(shorter), lag, watchedSince, readUntil, unsaved, archived);
+            return withSaved(timeline().limitedTo(timeline().events().size() * 9 / 10));
+        }
+
+        /** Returns a copy with a timeline that has nothing new for the store. */
+        private Entry withSaved(Timeline next) {
+            return new Entry(measure(next), lag, watchedSince, readUntil, unsaved, archived);
         }
 
         private Entry with(Timeline next) {
@@ -113,7 +117,9 @@ final class Timelines {
             Instant watched = watchedSince.filter(now::isAfter).orElse(now);
             Timeline next = timeline()
                     .with(settled)
-                    .with(others.stream().map(event -> event.notBefore(watched)).toList())
+                    .with(others.stream()
+                            .map(event -> event.type().lasts() ? event.notBefore(watched) : event)
+                            .toList())
                     .at(now);
             OptionalLong records = application.lag();
             DayOfLag current =
@@ -167,14 +173,25 @@ final class Timelines {
     void record(ProblemEvent change) {
         if (change.type() == ProblemEvent.Type.ENDED) {
             TimelineEvent problem = TimelineEvents.of(change.problem(), false, change.time());
-            change(
-                    change.application(),
-                    entry -> entry.with(entry.timeline()
-                            .with(entry.timeline().events().stream()
-                                    .filter(problem::overlaps)
-                                    .map(open -> open.endedAt(change.time()))
-                                    .toList())));
+            change(change.application(), entry -> entry.with(entry.timeline().withEndOf(problem)));
         }
+    }
+
+    /**
+     * Returns the timeline of an application for a user, and notes that its entries have been shown. Returns empty if
+     * the application has no timeline in memory.
+     *
+     * @param stored may have entries that have not been merged yet
+     * @param found events that may have happened since the last diagnosis
+     */
+    synchronized Optional<Timeline> show(String application, Timeline stored, List<TimelineEvent> found) {
+        return find(application).map(entry -> {
+            Entry merged = entry.withSaved(entry.timeline().with(stored));
+            Entry complete = merged.with(merged.timeline().with(found));
+            Timeline shown = complete.timeline().shown();
+            put(application, complete.withSaved(shown));
+            return shown;
+        });
     }
 
     Optional<Entry> find(String application) {

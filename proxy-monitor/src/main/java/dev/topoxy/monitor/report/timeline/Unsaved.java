@@ -4,10 +4,10 @@ package dev.topoxy.monitor.report.timeline;
 enum Unsaved {
     NOTHING,
 
-    /** What changes all the time: the lag, and the text and duration of an open problem. */
+    /** What changes all the time: the lag, and the duration of an open problem. */
     DETAILS,
 
-    /** A new event, a repetition of an event, or the end of a problem. */
+    /** A new entry, a repetition of an event, or the end of a problem. */
     EVENTS;
 
     static Unsaved between(Timeline saved, Timeline current) {

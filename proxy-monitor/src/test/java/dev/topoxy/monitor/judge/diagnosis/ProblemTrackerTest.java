@@ -53,7 +53,7 @@ class ProblemTrackerTest {
         for (int passed = 0; passed < seconds; passed += 5) {
             now = now.plusSeconds(5);
             tracker.update(shop(), found, new Lineage(fits -> List.of()), false, false);
-            timelines.record(shop(), tracker.asExplained("shop"), catalog);
+            timelines.record(shop(), tracker.open("shop"), catalog);
         }
     }
 
@@ -76,6 +76,20 @@ class ProblemTrackerTest {
         }
 
         assertThat(events()).hasSize(3).allMatch(TimelineEvent::hasEnded);
+    }
+
+    @Test
+    void the_entry_of_a_waiting_version_has_the_times_of_the_wait_and_not_those_of_its_report() {
+        find(30, Kind.STATE_LOST);
+        Instant since = now.minusSeconds(5);
+        find(10, List.of(Problem.of(Kind.DEPLOYMENT_WAITING, "", "A new version is waiting", "Text.", since)));
+        Instant lastFound = now;
+        find(30);
+
+        assertThat(events())
+                .filteredOn(event -> event.type() == TimelineEvent.Category.DEPLOYMENT)
+                .extracting(TimelineEvent::time, TimelineEvent::last, TimelineEvent::hasEnded)
+                .containsExactly(tuple(since, lastFound, true));
     }
 
     @Test
@@ -151,10 +165,13 @@ class ProblemTrackerTest {
     }
 
     @Test
-    void a_new_cause_replaces_the_last_one() {
+    void a_new_cause_replaces_the_last_one_in_the_problem_and_follows_it_in_the_timeline() {
         find(30, behind(900, ProblemCause.known(FindingText.of("v1 is slow."))));
         find(30, behind(950, ProblemCause.known(FindingText.of("It is throttled."))));
 
         assertThat(tracker.reported("shop")).extracting(Problem::text).containsExactly("950 wait. It is throttled.");
+        assertThat(events())
+                .extracting(event -> event.account().text())
+                .containsExactly("900 wait. v1 is slow.", "950 wait. It is throttled.");
     }
 }

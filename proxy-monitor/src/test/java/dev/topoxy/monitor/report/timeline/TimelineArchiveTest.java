@@ -7,6 +7,7 @@ import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.filters.description.store.GroupRecords;
 import dev.topoxy.filters.group.MemberEvent.Origin;
 import dev.topoxy.filters.support.ModelClock;
+import dev.topoxy.monitor.judge.diagnosis.OpenProblem;
 import dev.topoxy.monitor.judge.diagnosis.Problem;
 import dev.topoxy.monitor.judge.diagnosis.Problem.Kind;
 import dev.topoxy.monitor.judge.diagnosis.ProblemEvent;
@@ -99,7 +100,7 @@ class TimelineArchiveTest {
 
         private void diagnose() {
             Application application = group.application();
-            timelines.record(application, TimelineEvents.open(problems, group.now), Timelines.UNSETTLED);
+            timelines.record(application, open(problems), Timelines.UNSETTLED);
             archive.update();
         }
 
@@ -109,6 +110,12 @@ class TimelineArchiveTest {
                     .timeline()
                     .events();
         }
+    }
+
+    private List<TimelineEvent> open(List<Problem> found) {
+        return TimelineEvents.open(found.stream()
+                .map(problem -> new OpenProblem(problem, group.now, group.now))
+                .toList());
     }
 
     private void pass(int seconds, Proxy... proxies) {
@@ -178,7 +185,7 @@ class TimelineArchiveTest {
         assertThat(store.writes).as("writes in half an hour").isLessThanOrEqualTo(90);
 
         proxies[0].archive.close();
-        assertThat(new Proxy().events()).extracting(TimelineEvent::count).containsExactly(1, 1, 59, 59);
+        assertThat(new Proxy().events()).extracting(TimelineEvent::count).containsExactly(1, 1, 1, 1, 58, 58);
     }
 
     @Test
@@ -205,10 +212,7 @@ class TimelineArchiveTest {
         for (int passed = 0; passed < seconds; passed += 5) {
             group.now = group.now.plusSeconds(5);
             for (int i = 0; i < applications; i++) {
-                proxy.timelines.record(
-                        Application.blank("group-" + i, group.now),
-                        TimelineEvents.open(problems, group.now),
-                        Duration.ZERO);
+                proxy.timelines.record(Application.blank("group-" + i, group.now), open(problems), Duration.ZERO);
             }
             proxy.archive.update();
         }
@@ -270,7 +274,7 @@ class TimelineArchiveTest {
     }
 
     @Test
-    void a_problem_whose_text_alone_changes_is_not_stored_again() {
+    void a_problem_whose_figures_alone_change_keeps_its_words_and_is_not_stored_again() {
         Proxy proxy = new Proxy();
         Instant since = group.now;
         for (int minutes = 1; minutes <= 10; minutes++) {
@@ -279,7 +283,7 @@ class TimelineArchiveTest {
         }
 
         assertThat(store.writes).isOne();
-        assertThat(proxy.events()).extracting(event -> event.account().text()).containsExactly("10 wait.");
+        assertThat(proxy.events()).extracting(event -> event.account().text()).containsExactly("1 wait.");
     }
 
     @Test
@@ -360,7 +364,7 @@ class TimelineArchiveTest {
         Timelines timelines = new Timelines(share, System::nanoTime);
         for (int i = 0; i < 200; i++) {
             Problem problem = Problem.of(Kind.RESTORING, "0_" + i, "Restoring " + i, "x".repeat(300) + i, group.now);
-            timelines.record(group.application(), TimelineEvents.open(List.of(problem), group.now), Duration.ZERO);
+            timelines.record(group.application(), open(List.of(problem)), Duration.ZERO);
         }
         timelines.record(new SimulatedGroup("quiet").application(), List.of(), Duration.ZERO);
 

@@ -64,24 +64,32 @@ class TimelineTest {
         Account cameBack = Account.of(Severity.INFO, "shop-0 came back.", "");
         TimelineEvent returned = new TimelineEvent(
                 Category.JOINED, "RETURNED", "", at(1), at(1), Optional.empty(), 1, joined.instances(), cameBack);
-        Timeline one = Timeline.EMPTY.with(List.of(returned));
+        Timeline one = Timeline.EMPTY.with(List.of(returned)).shown();
         Timeline other = Timeline.EMPTY.with(List.of(joined));
 
-        assertThat(one.with(other).events()).containsExactly(returned);
-        assertThat(other.with(one).events()).containsExactly(joined);
-        assertThat(one.lacks(other) || other.lacks(one)).isFalse();
+        assertThat(one.with(other)).isEqualTo(one);
+        assertThat(other.with(one).events()).extracting(TimelineEvent::account).containsExactly(cameBack);
+        assertThat(one.lacks(other.with(one))).isFalse();
     }
 
     @Test
-    void a_series_of_several_instances_is_not_said_of_the_last_one() {
-        for (int second = 0; second < 80; second += 20) {
+    void a_series_keeps_the_words_of_its_first_event() {
+        for (int second = 0; second < 100; second += 20) {
             add(event(Category.LEFT, second));
         }
 
         assertThat(timeline.events())
-                .extracting(event -> event.summary().title())
-                .containsExactly("LEFT at 0", "Several instances left.");
-        assertThat(timeline.events().get(1).summary().text()).contains("LEFT at 60");
+                .extracting(event -> event.summary().title(), TimelineEvent::count)
+                .containsExactly(tuple("LEFT at 0", 1), tuple("LEFT at 20", 1), tuple("LEFT at 40", 3));
+    }
+
+    @Test
+    void a_series_that_an_earlier_release_has_stored_is_not_said_of_its_last_instance() {
+        Account last = Account.of(Severity.INFO, "shop-2 left.", "");
+        List<String> both = List.of("shop-1", "shop-2");
+        add(new TimelineEvent(Category.LEFT, "", "", at(0), at(20), Optional.empty(), 2, both, last, Optional.empty()));
+
+        assertThat(timeline.shown().events().get(0).summary().title()).isEqualTo("Several instances left.");
     }
 
     @Test
@@ -97,8 +105,10 @@ class TimelineTest {
                         tuple(Category.VERSION, at(-5), at(-5), 1),
                         tuple(Category.JOINED, at(0), at(0), 1),
                         tuple(Category.LEFT, at(10), at(10), 1),
-                        tuple(Category.JOINED, at(20), at(19_980), 999),
-                        tuple(Category.LEFT, at(30), at(19_990), 999));
+                        tuple(Category.JOINED, at(20), at(20), 1),
+                        tuple(Category.LEFT, at(30), at(30), 1),
+                        tuple(Category.JOINED, at(40), at(19_980), 998),
+                        tuple(Category.LEFT, at(50), at(19_990), 998));
     }
 
     @Test
@@ -116,18 +126,20 @@ class TimelineTest {
                         tuple("Version 3 started.", 1),
                         tuple("Version 2 returned.", 1),
                         tuple("Version 3 returned.", 1),
-                        tuple("Version 2 returned.", 9),
-                        tuple("Version 3 returned.", 8));
+                        tuple("Version 2 returned.", 1),
+                        tuple("Version 3 returned.", 1),
+                        tuple("Version 2 returned.", 8),
+                        tuple("Version 3 returned.", 7));
     }
 
     @Test
-    void a_slow_loop_is_folded_when_the_room_runs_out() {
+    void a_slow_loop_is_counted_when_its_room_runs_out() {
         add(TimelineEvents.version(2, at(-5)));
         for (int round = 0; round < 120; round++) {
             add(event(Category.JOINED, round * 700L), event(Category.LEFT, round * 700L + 10));
         }
 
-        assertThat(timeline.events()).hasSize(Timeline.MAX_EVENTS);
+        assertThat(timeline.events()).hasSizeLessThan(Timeline.MAX_EVENTS);
         assertThat(timeline.events().subList(0, 3))
                 .extracting(TimelineEvent::time)
                 .containsExactly(at(-5), at(0), at(10));
@@ -176,7 +188,7 @@ class TimelineTest {
 
     @Test
     void a_problem_that_returns_is_a_new_event_unless_its_end_was_not_seen() {
-        add(problem(Kind.STOPPED, "", 0, 60).endedAt(at(65)), problem(Kind.STOPPED, "", 120, 130));
+        add(problem(Kind.STOPPED, "", 0, 65).ended(), problem(Kind.STOPPED, "", 120, 130));
         assertThat(timeline.events()).extracting(TimelineEvent::hasEnded).containsExactly(true, false);
 
         add(problem(Kind.STOPPED, "", 300, 310));
