@@ -52,6 +52,9 @@ public final class ClusterModel implements ForwardingFeature, AutoCloseable {
         this.queries = queries;
         this.runner = runner;
         coordinator.groups().onRemoval(groupId -> withMonitor(running -> running.forget(groupId)));
+        if (setup.ownApplicationsOnly()) {
+            coordinator.rememberClassicGroups();
+        }
     }
 
     /**
@@ -102,7 +105,7 @@ public final class ClusterModel implements ForwardingFeature, AutoCloseable {
     private Applications unmonitoredView() {
         KnownDeployments deployments = setup.mode() == Mode.VIEWER ? KnownDeployments.NONE : coordinator.deployments();
         Applications all = Applications.unmonitored(coordinator.newCatalog(deployments), runner.clock());
-        return setup.ownApplicationsOnly() ? all.restrictedTo(coordinator.groups()::knows) : all;
+        return setup.ownApplicationsOnly() ? all.restrictedTo(coordinator::hasSeenMember) : all;
     }
 
     private Set<String> inputs(String groupId) {

@@ -227,6 +227,7 @@ public final class Monitor implements AutoCloseable {
         features = attach();
         snapshots.use(newSources());
         Optional<TopologyHistory> history = coordinator.builtInStore();
+        history.ifPresent(store -> store.keepWhileRunning(discovered()::presence));
         diagnostician.timelines().storeIn(history.flatMap(TopologyHistory::timelines));
         checkpoints.storeIn(history.flatMap(TopologyHistory::checkpoints));
         diagnostician.updateOverview();

@@ -1,6 +1,7 @@
 package dev.topoxy.filters.coordinator;
 
 import dev.topoxy.core.filter.Feature;
+import dev.topoxy.core.limit.BoundedMap;
 import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.filters.client.PartitionLeaders;
 import dev.topoxy.filters.coordinator.obstacle.ConnectionObstacles;
@@ -23,6 +24,7 @@ import dev.topoxy.filters.description.lineage.LineageExporter;
 import dev.topoxy.filters.description.plugin.TopologyDescriptionService;
 import dev.topoxy.filters.description.store.TopologyHistory;
 import dev.topoxy.filters.group.StreamsGroups;
+import dev.topoxy.filters.group.classic.ClassicMemberTraffic;
 import dev.topoxy.filters.support.ModelClock;
 import java.util.List;
 import java.util.Optional;
@@ -50,12 +52,16 @@ public final class CoordinatorAssembly {
     private final StreamsGroups groups;
     private final RollingDeployments deployments;
     private final StreamsRepairs repairs = new StreamsRepairs();
+    private final Feature classicMembers = new ClassicMemberTraffic(this::classicMemberSeen);
 
     private Optional<CoordinatorSettings> settings = Optional.empty();
-    private Optional<TopologyDescriptionFilters> descriptions = Optional.empty();
+    private volatile Optional<TopologyDescriptionFilters> descriptions = Optional.empty();
     private Feature connectionObstacles = Feature.NONE;
     private Feature joinObstacles = Feature.NONE;
     private volatile PartitionLeaders leaders = PartitionLeaders.UNREACHABLE;
+
+    /** The groups with classic members at this proxy. Empty unless they are to be remembered. */
+    private volatile Optional<BoundedMap<String, Boolean>> classicGroups = Optional.empty();
 
     /** Creates a coordinator without a description store. */
     public CoordinatorAssembly(
@@ -86,6 +92,22 @@ public final class CoordinatorAssembly {
     private static void keepReviewedDescriptions(CoordinatorSettings settings) {
         Predicate<String> isReviewed = groupId -> settings.changes().of(groupId) == TopologyChanges.ALLOW_SAFE;
         settings.service().history().ifPresent(history -> history.keepForReviews(isReviewed));
+    }
+
+    private void classicMemberSeen(String groupId) {
+        history().ifPresent(history -> history.seen(groupId));
+        classicGroups.filter(known -> known.use(groupId) == null).ifPresent(known -> known.put(groupId, true));
+    }
+
+    /** Lets {@link #hasSeenMember} include the classic protocol. That takes memory for each group of plain consumers too. */
+    public void rememberClassicGroups() {
+        classicGroups = Optional.of(new BoundedMap<>(share, StreamsGroups.EXPIRY, clock::nanoTime));
+    }
+
+    /** Returns whether the brokers have accepted a member of a group through this proxy during the last hour. */
+    public boolean hasSeenMember(String groupId) {
+        return groups.knows(groupId)
+                || classicGroups.flatMap(known -> known.find(groupId)).isPresent();
     }
 
     /** Sets how a review asks other brokers than the group coordinator. Also affects existing chains. */
@@ -119,13 +141,20 @@ public final class CoordinatorAssembly {
      */
     public Feature chain(Feature monitor, Function<String, Set<String>> inputsOfGroup) {
         if (descriptions.isEmpty()) {
-            return Feature.inOrder(
-                    List.of(repairs, groups, monitor, connectionObstacles, new DisabledDescriptionFilters()));
+            return Feature.inOrder(List.of(
+                    repairs, groups, classicMembers, monitor, connectionObstacles, new DisabledDescriptionFilters()));
         }
         Feature reviews = new DeploymentFilters(
                 deployments, descriptions.get(), partitions -> leaders.areEmpty(partitions), inputsOfGroup);
-        return Feature.inOrder(
-                List.of(repairs, groups, reviews, monitor, connectionObstacles, joinObstacles, descriptions.get()));
+        return Feature.inOrder(List.of(
+                repairs,
+                groups,
+                classicMembers,
+                reviews,
+                monitor,
+                connectionObstacles,
+                joinObstacles,
+                descriptions.get()));
     }
 
     /** Returns the part of the {@link #chain} for a proxy that neither takes descriptions nor shows applications. */

@@ -32,7 +32,7 @@ public final class StreamsGroups implements Feature {
     public static final Duration DESCRIBE_RETRY = Duration.ofSeconds(30);
 
     /** Much longer than any member's session timeout. */
-    private static final Duration EXPIRY = Duration.ofHours(1);
+    public static final Duration EXPIRY = Duration.ofHours(1);
 
     /**
      * The topics of one group may use at most 1/32 of the registry's heap limit. A larger topology would evict too many

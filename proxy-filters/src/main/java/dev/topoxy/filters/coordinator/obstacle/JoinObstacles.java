@@ -85,6 +85,12 @@ public final class JoinObstacles implements Feature {
         }
     }
 
+    static String usesClassicProtocol(String groupId) {
+        return "Group " + LogText.quoted(groupId) + " uses the classic protocol, which sends no description."
+                + " Switch to Kafka Streams 4.4 with `group.protocol=streams`, as docs/sidecars.md describes,"
+                + " or run `topoxy publish-topology --running`.";
+    }
+
     private static String accessDenied(String groupId) {
         return "The broker has denied a client all access to group " + LogText.quoted(groupId) + ". "
                 + fix(Errors.GROUP_AUTHORIZATION_FAILED);
@@ -182,10 +188,7 @@ public final class JoinObstacles implements Feature {
 
         private void joined(String groupId, GroupKind kind) {
             if (kind == GroupKind.STREAMS) {
-                remember(
-                        groupId,
-                        "Group " + LogText.quoted(groupId) + " uses the classic protocol, which sends no description."
-                                + " Switch to Kafka Streams 4.4 with `group.protocol=streams`, as docs/sidecars.md describes.");
+                remember(groupId, usesClassicProtocol(groupId));
             } else {
                 forget(groupId);
             }

@@ -1,6 +1,7 @@
 package dev.topoxy.filters.coordinator.obstacle;
 
 import dev.topoxy.filters.coordinator.version.GroupCatalog;
+import dev.topoxy.filters.description.store.DescriptionVersion.Origin;
 import dev.topoxy.filters.support.HumanReadable;
 import java.util.List;
 import java.util.Map;
@@ -30,6 +31,7 @@ public record Obstacles(
         Stream<String> ofGroups = byGroup.entrySet().stream()
                 .filter(each -> mayView.test(each.getKey()))
                 .filter(each -> !hasMembers(each.getKey()) && !isDeploying.test(each.getKey()))
+                .filter(each -> !isOvercomeByPublishing(each.getKey(), each.getValue()))
                 .map(Map.Entry::getValue);
         Optional<String> beforeJoin = connections
                 .find()
@@ -46,6 +48,13 @@ public record Obstacles(
     /** If no client gets through, the members that the catalog knows use other proxies. */
     private boolean lacksMembers() {
         return connections.blocksAllClients() || catalog.ids().stream().noneMatch(this::hasMembers);
+    }
+
+    private boolean isOvercomeByPublishing(String groupId, String obstacle) {
+        return obstacle.equals(JoinObstacles.usesClassicProtocol(groupId))
+                && catalog.current(groupId)
+                        .filter(version -> version.origin() == Origin.PUBLISHED)
+                        .isPresent();
     }
 
     private String noJoin() {

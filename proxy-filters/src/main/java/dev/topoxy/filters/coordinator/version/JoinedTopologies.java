@@ -61,8 +61,8 @@ public record JoinedTopologies(StreamsGroups groups, InstantSource clock) implem
     }
 
     @Override
-    public boolean isHere(String groupId) {
-        return groups.knows(groupId);
+    public boolean noticesDeployments() {
+        return false;
     }
 
     /**

@@ -20,8 +20,22 @@ public record Publication(String digest, boolean running, String text) {
         return new Publication(digest, false, "The clients send their own description, which is shown instead.");
     }
 
-    /** Returns the result for a description that is not shown yet, because its version is not known to be running. */
-    static Publication waiting(String digest, Optional<RunningVersionChoice> running) {
+    /**
+     * Returns the result for a description that is not shown yet, because its version is not known to be running.
+     *
+     * @param noticesDeployments whether this proxy will notice when the version starts
+     */
+    static Publication waiting(String digest, Optional<RunningVersionChoice> running, boolean noticesDeployments) {
+        if (!noticesDeployments) {
+            return new Publication(
+                    digest,
+                    false,
+                    running.flatMap(choice -> choice.conflict(digest))
+                                    .map(conflict -> "It does not match what runs: " + conflict + ". ")
+                                    .orElse("")
+                            + "Without monitoring, this proxy does not notice a deployment. Once this version is deployed,"
+                            + " publish it as running.");
+        }
         if (running.isEmpty()) {
             return new Publication(digest, false, "It is shown when the application connects through Topoxy.");
         }

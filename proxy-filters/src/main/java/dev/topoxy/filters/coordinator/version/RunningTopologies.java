@@ -41,8 +41,10 @@ public interface RunningTopologies {
     /** Returns the number of a group's members at this proxy. */
     int countMembersHere(String groupId);
 
-    /** Returns whether clients of a group use or have used this proxy. */
-    boolean isHere(String groupId);
+    /** Returns whether this proxy notices that an application has been restarted or deployed. */
+    default boolean noticesDeployments() {
+        return true;
+    }
 
     /** Returns whether this proxy is responsible for writing the group's observed versions to the description store. */
     boolean isWriter(String groupId);

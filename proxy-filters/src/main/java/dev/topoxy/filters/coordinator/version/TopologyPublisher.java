@@ -62,7 +62,8 @@ record TopologyPublisher(TopologyVersions versions, TopologyHistory store, int m
                                 .filter(newest -> newest.digest().equals(version.digest()))
                                 .isPresent()
                         ? Publication.shown(version.digest())
-                        : Publication.waiting(version.digest(), choice);
+                        : Publication.waiting(
+                                version.digest(), choice, versions.running().noticesDeployments());
             }
         }
         throw contended();

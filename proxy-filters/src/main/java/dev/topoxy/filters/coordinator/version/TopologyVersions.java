@@ -96,10 +96,7 @@ public final class TopologyVersions {
         return running;
     }
 
-    /**
-     * Returns whether {@link #update} has something to do. Also marks running groups as seen, so that their stored
-     * descriptions do not expire. Does not block.
-     */
+    /** Returns whether {@link #update} has something to do. Does not block. */
     public boolean needsUpdate() {
         return running.groupIds().stream().anyMatch(this::isDue);
     }
@@ -123,9 +120,6 @@ public final class TopologyVersions {
 
     private boolean isDue(String groupId) {
         Optional<Evidence> evidence = evidence(groupId);
-        if (evidence.filter(each -> !each.members().isEmpty()).isPresent() && running.isHere(groupId)) {
-            store.ifPresent(history -> history.seen(groupId));
-        }
         Known last = known.use(groupId);
         return evidence.isPresent()
                 && store.map(TopologyHistory::isLoaded).orElse(true)

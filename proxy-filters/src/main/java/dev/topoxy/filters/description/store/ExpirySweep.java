@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
 /**
- * One pass over a description store that renews the {@link Lease} of each group whose heartbeats this proxy has seen,
- * and deletes the groups whose lease has ended.
+ * One pass over a description store that renews the {@link Lease} of each group that is known to have had members, and
+ * deletes the groups whose lease has ended.
  */
 final class ExpirySweep {
 
@@ -67,9 +67,14 @@ final class ExpirySweep {
             if (lease.isOutdatedBy(group.heartbeat(), own)) {
                 return Optional.of(leases.renew(groupId, group.heartbeat()));
             }
-            return lease.hasEnded(clock.instant(), own)
-                    ? Optional.of(storeTime().thenCompose(now -> leases.expire(groupId, now)))
-                    : Optional.empty();
+            return switch (leases.presence(groupId)) {
+                case RUNNING -> leases.renewForOwner(groupId, lease);
+                case UNKNOWN -> Optional.empty();
+                case NOT_SEEN ->
+                    lease.hasEnded(clock.instant(), own)
+                            ? Optional.of(storeTime().thenCompose(now -> leases.expire(groupId, now)))
+                            : Optional.empty();
+            };
         });
     }
 

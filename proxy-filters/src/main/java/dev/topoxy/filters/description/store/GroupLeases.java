@@ -10,11 +10,13 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
- * Decides how long a {@link HistoryStore} keeps the document of each group. Renews the {@link Lease} of a group that
- * this proxy sees, and schedules the {@link ExpirySweep} that deletes a group whose lease has ended. Thread-safe.
+ * Decides how long a {@link HistoryStore} keeps the document of each group. Renews the {@link Lease} of a group that has
+ * members, whether this proxy relays their heartbeats or only learns of them from the brokers. Schedules the
+ * {@link ExpirySweep} that deletes a group whose lease has ended. Thread-safe.
  */
 public final class GroupLeases {
 
@@ -38,6 +40,7 @@ public final class GroupLeases {
     private final AtomicReference<Instant> lastRun = new AtomicReference<>(Instant.EPOCH);
 
     private volatile Predicate<String> isReviewed = groupId -> false;
+    private volatile Function<String, GroupPresence> presence = groupId -> GroupPresence.NOT_SEEN;
     private volatile boolean closed;
 
     /** @param background runs the sweeps and the renewals, which may block */
@@ -51,6 +54,25 @@ public final class GroupLeases {
 
     void keepForReviews(Predicate<String> isReviewed) {
         this.isReviewed = isReviewed;
+    }
+
+    void keepWhileRunning(Function<String, GroupPresence> presence) {
+        this.presence = presence;
+    }
+
+    GroupPresence presence(String groupId) {
+        return presence.apply(groupId);
+    }
+
+    /**
+     * Renews the lease of a group that runs without this proxy, if that is due. The lease keeps the settings of its owner,
+     * so those also decide when it is due.
+     */
+    Optional<CompletableFuture<Void>> renewForOwner(String groupId, Lease lease) {
+        Instant now = clock.instant();
+        return lease.isOutdatedBy(now, lease.retention().orElseGet(() -> ownRetention(groupId)))
+                ? Optional.of(renew(groupId, now))
+                : Optional.empty();
     }
 
     /** Returns the settings of this proxy for a group. They apply if this proxy owns the group. */

@@ -233,6 +233,11 @@ public abstract class HistoryStore implements TopologyHistory, Configurable, Aut
         leases.keepForReviews(isReviewed);
     }
 
+    @Override
+    public final void keepWhileRunning(Function<String, GroupPresence> presence) {
+        leases.keepWhileRunning(presence);
+    }
+
     /** Returns the heap budget that the description stores of all clusters share. */
     protected final HeapShare share() {
         return share;

@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription;
 
@@ -120,6 +121,13 @@ public interface TopologyHistory {
 
     /** Records that a group has members, which keeps its versions from expiring. Does not block. */
     default void seen(String groupId) {}
+
+    /**
+     * Sets who tells the store about groups that run without this proxy, so that their descriptions do not expire.
+     *
+     * @param presence is called on a thread of the store, and must not block
+     */
+    default void keepWhileRunning(Function<String, GroupPresence> presence) {}
 
     /** Names the groups whose next version will be reviewed, so that the store keeps their descriptions longer. */
     default void keepForReviews(Predicate<String> isReviewed) {}

@@ -1,4 +1,7 @@
-/** Decodes the subscriptions and assignments of the classic group protocol, including Kafka Streams' user data. */
+/**
+ * Notices the members of the classic group protocol, and decodes their subscriptions and assignments, including Kafka
+ * Streams' user data.
+ */
 @NullMarked
 package dev.topoxy.filters.group.classic;
 

@@ -415,6 +415,56 @@ class HistoryStoreTest {
         assertThat(store.documents).containsOnlyKeys("young");
     }
 
+    @Test
+    void a_group_that_the_brokers_list_with_members_stays_until_it_has_been_without_them_for_the_expiry_time() {
+        push(BASE, BASE, "a").join();
+        store.keepWhileRunning(group -> GroupPresence.RUNNING);
+        int puts = store.puts.size();
+        sweepHourly(30 * 24);
+        assertThat(store.puts.size() - puts).as("renewals").isBetween(30, 35);
+
+        store.keepWhileRunning(group -> GroupPresence.NOT_SEEN);
+        sweepHourly(7 * 24 - 1);
+        assertThat(store.documents).containsKey("g");
+        sweepHourly(24);
+        assertThat(store.documents).isEmpty();
+    }
+
+    @Test
+    void a_group_is_neither_deleted_nor_renewed_while_the_brokers_do_not_say_whether_it_runs() {
+        push(BASE, BASE, "a").join();
+        store.keepWhileRunning(group -> GroupPresence.UNKNOWN);
+        sweepHourly(30 * 24);
+        assertThat(store.documents).containsKey("g");
+
+        store.keepWhileRunning(group -> GroupPresence.NOT_SEEN);
+        sweepHourly(1);
+        assertThat(store.documents).isEmpty();
+    }
+
+    @Test
+    void a_proxy_that_only_discovers_a_group_renews_it_with_the_settings_of_its_owner() {
+        Instant start = Instant.ofEpochMilli(clock.getAsLong());
+        GroupDocument document = of("g", BASE, "a", start);
+        store.documents.put("g", document);
+        store.register(document.summary());
+        var ofOwner = new Retention(Duration.ofHours(8), 50);
+        store.leaseOfOthers = Optional.of(new Lease(start, Optional.of(ofOwner)));
+        store.keepWhileRunning(group -> GroupPresence.RUNNING);
+
+        sweepHourly(1);
+
+        assertThat(store.puts).hasSize(1);
+        assertThat(store.leases().next("g").retention()).contains(ofOwner);
+    }
+
+    private void sweepHourly(int hours) {
+        for (int hour = 0; hour < hours; hour++) {
+            clock.advance(HOUR);
+            store.leases().sweep();
+        }
+    }
+
     /** The members of the group may use another proxy. */
     @Test
     void a_group_for_which_there_is_no_memory_does_not_expire() {

@@ -179,11 +179,6 @@ public final class TopologyWatcher implements RunningTopologies {
         });
     }
 
-    @Override
-    public boolean isHere(String groupId) {
-        return fleet.hasClientsHere(groupId);
-    }
-
     /**
      * Returns whether this proxy is responsible for storing the observed topology versions of a group. If the group's
      * leader uses a proxy, only that proxy is responsible. Nothing is stored for a group without members, because its
@@ -193,7 +188,7 @@ public final class TopologyWatcher implements RunningTopologies {
     public boolean isWriter(String groupId) {
         String leader = find(groupId).map(SeenTopology::leader).orElse("");
         Set<String> members = members(groupId);
-        return isHere(groupId)
+        return fleet.hasClientsHere(groupId)
                 && !members.isEmpty()
                 && discovered.find(groupId).isEmpty()
                 && (!members.contains(leader)

@@ -1,5 +1,6 @@
 package dev.topoxy.monitor.model.discovery;
 
+import dev.topoxy.filters.description.store.GroupPresence;
 import dev.topoxy.monitor.observe.offset.ObservedOffsets;
 import java.util.List;
 import java.util.Optional;
@@ -21,6 +22,11 @@ public interface DiscoveredGroups {
     /** Returns a discovered application. Returns empty if the proxies have better data about the group. */
     default Optional<DiscoveredGroup> find(String groupId) {
         return Optional.empty();
+    }
+
+    /** Returns whether the brokers list members of a group, whether or not they use a proxy. */
+    default GroupPresence presence(String groupId) {
+        return GroupPresence.NOT_SEEN;
     }
 
     default ObservedOffsets offsets(String groupId) {

@@ -1,6 +1,7 @@
 package dev.topoxy.monitor.model.discovery;
 
 import dev.topoxy.core.limit.HeapShare;
+import dev.topoxy.filters.description.store.GroupPresence;
 import dev.topoxy.filters.group.Member;
 import dev.topoxy.filters.group.Rebalance;
 import dev.topoxy.filters.support.Backoff;
@@ -62,6 +63,9 @@ public final class Discovery implements DiscoveredGroups, AutoCloseable {
 
     private volatile Set<DiscoveryGap> gaps = Set.of(DiscoveryGap.STARTING);
 
+    /** Whether the last round has succeeded, and every broker has listed its groups. */
+    private volatile boolean hasAllGroups;
+
     private @Nullable Brokers brokers;
     private List<Node> nodes = List.of();
     private int failures;
@@ -119,11 +123,13 @@ public final class Discovery implements DiscoveredGroups, AutoCloseable {
             nodes = queries.addresses();
             hasReachedBrokers = true;
             report(scan.run(queries), "");
+            hasAllGroups = scan.hasAllGroups();
             budget.spend(queries.queries());
             failures = 0;
         } catch (IOException | RuntimeException e) {
             // The next client gets renewed credentials, and resolves the addresses again.
             disconnect();
+            hasAllGroups = false;
             failures++;
             if ((hasReachedBrokers && e instanceof IOException) || isOfLogin(e)) {
                 connector.searchForBrokers();
@@ -181,6 +187,21 @@ public final class Discovery implements DiscoveredGroups, AutoCloseable {
         Instant expiry = lastChange.plus(Member.ASSUMED_SESSION_TIMEOUT);
         boolean ranLater = found.lastRunning().filter(expiry::isBefore).isPresent();
         return proxied.equals(Membership.NONE) || (proxied.members().isEmpty() && ranLater);
+    }
+
+    /**
+     * While the brokers do not answer, a group that was last listed with members still counts as running. Proxies without
+     * discovery would otherwise delete its descriptions.
+     */
+    @Override
+    public GroupPresence presence(String groupId) {
+        if (queue.isClosed()) {
+            return GroupPresence.NOT_SEEN;
+        }
+        if (scan.hasMembers(groupId)) {
+            return GroupPresence.RUNNING;
+        }
+        return hasAllGroups ? GroupPresence.NOT_SEEN : GroupPresence.UNKNOWN;
     }
 
     @Override

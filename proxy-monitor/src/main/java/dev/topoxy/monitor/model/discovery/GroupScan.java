@@ -38,7 +38,7 @@ import org.apache.kafka.common.protocol.Errors;
  * second round. A group that turns out to be a plain consumer is only described again after ten minutes, or when its
  * entry in the list changes. If more groups are due than fit into a round, those that have waited longest go first.
  *
- * <p>One thread runs the rounds; {@link #find} and {@link #ids} are thread-safe.
+ * <p>One thread runs the rounds; {@link #find}, {@link #ids} and {@link #hasMembers} are thread-safe.
  */
 final class GroupScan {
 
@@ -89,6 +89,16 @@ final class GroupScan {
         return all().filter(group -> group.application().isPresent())
                 .map(ListedGroup::id)
                 .toList();
+    }
+
+    /** Returns whether a group had members when its coordinator last listed it. */
+    boolean hasMembers(String id) {
+        return groups.find(id).filter(group -> group.listing().hasMembers()).isPresent();
+    }
+
+    /** Returns whether every broker has listed its groups the last time, and they all fit into memory. */
+    boolean hasAllGroups() {
+        return !listingGaps.contains(DiscoveryGap.UNANSWERED) && !listingGaps.contains(DiscoveryGap.NO_MEMORY);
     }
 
     PolledOffsets offsets() {

@@ -26,7 +26,7 @@ import org.apache.kafka.common.message.StreamsGroupDescribeResponseData;
  * found out about the group, and when to describe the group again.
  *
  * <p>Parameters named {@code now} are readings of a clock like {@link System#nanoTime}. Only the thread that queries
- * the brokers uses this class, but any thread may call {@link #application}.
+ * the brokers uses this class, but any thread may call {@link #application} and {@link #listing}.
  */
 final class ListedGroup {
 
@@ -58,7 +58,7 @@ final class ListedGroup {
     }
 
     private final String id;
-    private Listing listing;
+    private volatile Listing listing;
     private Result result = Result.NONE;
     private long dueAt;
     private Optional<ClassicLayout> layout = Optional.empty();

@@ -4,6 +4,7 @@ import static dev.topoxy.monitor.model.discovery.SimulatedCluster.STREAMS_METADA
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.topoxy.core.limit.HeapShare;
+import dev.topoxy.filters.description.store.GroupPresence;
 import dev.topoxy.filters.group.Member;
 import dev.topoxy.filters.testkit.DescribedClassicGroup;
 import dev.topoxy.filters.testkit.TestClient;
@@ -456,5 +457,23 @@ class DiscoveryTest {
         pass(5);
         assertThat(applications.discoveryGaps()).isEmpty();
         assertThat(reported).isEmpty();
+    }
+
+    @Test
+    void a_group_only_counts_as_absent_while_all_brokers_list_their_groups() {
+        assertThat(discovery.presence("shop")).isEqualTo(GroupPresence.UNKNOWN);
+        pass(10);
+        assertThat(discovery.presence("shop")).isEqualTo(GroupPresence.RUNNING);
+        assertThat(discovery.presence("retired")).isEqualTo(GroupPresence.NOT_SEEN);
+
+        cluster.isDown = true;
+        pass(60);
+        assertThat(discovery.presence("shop")).isEqualTo(GroupPresence.RUNNING);
+        assertThat(discovery.presence("retired")).isEqualTo(GroupPresence.UNKNOWN);
+
+        cluster.isDown = false;
+        cluster.groups.remove("shop");
+        pass(60);
+        assertThat(discovery.presence("shop")).isEqualTo(GroupPresence.NOT_SEEN);
     }
 }

@@ -7,7 +7,6 @@ import dev.topoxy.filters.description.store.GroupDocument;
 import dev.topoxy.filters.description.store.GroupDocumentJson;
 import dev.topoxy.filters.description.store.Lease;
 import dev.topoxy.filters.description.store.OperationBacklog;
-import dev.topoxy.filters.description.store.Retention;
 import dev.topoxy.plugin.TopologyDescriptionTooLargeException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -139,7 +138,7 @@ final class DocumentWriter {
      * Writes the time at which the group was last seen as a separate record. Rewriting the document instead could
      * overwrite a document that another proxy has just written.
      */
-    CompletableFuture<Void> touch(String groupId, Instant seen, Retention retention) {
+    CompletableFuture<Void> touch(String groupId, Instant seen) {
         Optional<DocumentPosition> found = documents.find(groupId);
         if (found.isEmpty()) {
             return CompletableFuture.completedFuture(null);
@@ -147,7 +146,7 @@ final class DocumentWriter {
         byte[] value = seen.toString().getBytes(StandardCharsets.UTF_8);
         RecordKey key = documents.keys().keyOf(groupId, found.get()).seen();
         var record = new ProducerRecord<>(topic.name(), found.get().partition(), key.text(), value);
-        TopicRecord.addRetention(record, retention);
+        nextLease.apply(groupId).retention().ifPresent(ofOwner -> TopicRecord.addRetention(record, ofOwner));
         return topic.write(ownership.isUnclaimed(groupId) ? record : cluster.label(record))
                 .thenAccept(written -> {});
     }

@@ -377,7 +377,7 @@ public final class KafkaTopologyStore extends HistoryStore implements TopicDocum
 
     @Override
     protected CompletableFuture<Void> touch(String groupId, Instant seen) {
-        return writer().touch(groupId, seen, leases().ownRetention(groupId));
+        return writer().touch(groupId, seen);
     }
 
     @Override
