@@ -59,7 +59,7 @@ public record ChangeVerdict(TopologyDiff diff, boolean isRollback) {
         TopologyDiff diff = TopologyDiff.between(applicationId, running, next, topics);
         List<Consequence> consequences = new ReturningStores(
                         applicationId, StoresAndInputs.of(running), StoresAndInputs.of(next), topics, earlier)
-                .correct(diff, stores -> inputsOf(stores, next));
+                .correct(diff, stores -> inputsOf(applicationId, stores, next));
         // A version that only changes topic settings has the same description as the running version. It is therefore
         // in the history too, but is not a rollback.
         boolean isRollback =
@@ -90,8 +90,9 @@ public record ChangeVerdict(TopologyDiff diff, boolean isRollback) {
     }
 
     /** Returns the input topics that feed each store. */
-    private static Map<String, Set<String>> inputsOf(Set<String> stores, StreamsGroupTopologyDescription description) {
-        TopologyGraph graph = new TopologyGraph(description);
+    private static Map<String, Set<String>> inputsOf(
+            String applicationId, Set<String> stores, StreamsGroupTopologyDescription description) {
+        TopologyGraph graph = new TopologyGraph(applicationId, description);
         Map<String, Set<String>> inputs = new HashMap<>();
         for (List<String> batch : Feeders.batches(stores)) {
             Feeders.Names feeding = new Feeders(graph, batch, graph::possibleWriters).inputs();

@@ -165,6 +165,9 @@ public final class PartialTopologyComparison {
             before.loggedStores(applicationId)
                     .forEach(store -> unused.add(InternalTopics.changelog(applicationId, store)));
         }
+        // Topics that were taken from a description may include one of the user that only ends like a repartition
+        // topic.
+        unused.removeIf(topic -> !topic.startsWith(applicationId + "-"));
         after.repartitionTopics().forEach(unused::remove);
         after.changelogs().forEach(unused::remove);
         ConsequenceFinder.leftBehind(unused).ifPresent(consequences::add);

@@ -47,9 +47,10 @@ public record TopologyDiff(
             StreamsGroupTopologyDescription before,
             StreamsGroupTopologyDescription after,
             InternalTopicSettings topics) {
-        TopologyGraph newGraph = new TopologyGraph(after);
+        TopologyGraph newGraph = new TopologyGraph(applicationId, after);
         boolean same = DescriptionDigest.of(before).equals(DescriptionDigest.of(after));
-        return new GraphComparison(applicationId, same ? newGraph : new TopologyGraph(before), newGraph).diff(topics);
+        return new GraphComparison(applicationId, same ? newGraph : new TopologyGraph(applicationId, before), newGraph)
+                .diff(topics);
     }
 
     /** Returns the same differences with other consequences, which may be in any order. */

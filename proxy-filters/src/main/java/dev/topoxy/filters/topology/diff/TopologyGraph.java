@@ -86,8 +86,17 @@ final class TopologyGraph {
     private final Map<String, List<Vertex>> byStore = new HashMap<>();
     private final Map<String, List<Vertex>> byTopic = new HashMap<>();
 
+    /** Creates a graph for which it does not matter whether a topic belongs to Kafka Streams or to the user. */
     TopologyGraph(StreamsGroupTopologyDescription description) {
-        internalTopics = InternalTopics.of(description);
+        this(description, InternalTopics.of(description));
+    }
+
+    TopologyGraph(String applicationId, StreamsGroupTopologyDescription description) {
+        this(description, InternalTopics.of(applicationId, description));
+    }
+
+    private TopologyGraph(StreamsGroupTopologyDescription description, InternalTopics internalTopics) {
+        this.internalTopics = internalTopics;
         for (Subtopology subtopology : description.subtopologies()) {
             add(subtopologyIds.size(), subtopology.nodes());
             subtopologyIds.add(subtopology.id());
