@@ -27,6 +27,7 @@ import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescri
  * @param internal internal topics, which the application both writes and reads
  * @param stores names of state stores, including global ones
  * @param tableInputs the input topic of each source table, by the name of its store
+ * @param hasDynamicSink whether a sink chooses its topic for each record, so that {@code writes} may lack outputs
  */
 public record TopologySummary(
         String digest,
@@ -41,6 +42,7 @@ public record TopologySummary(
         List<String> internal,
         List<String> stores,
         Map<String, String> tableInputs,
+        boolean hasDynamicSink,
         TopicFlow flow) {
 
     public TopologySummary {
@@ -78,6 +80,7 @@ public record TopologySummary(
                 internal.all().stream().sorted().toList(),
                 List.copyOf(TopologyNames.allStores(description)),
                 TopologyNames.tableInputs(description.subtopologies()),
+                TopologyNames.allNodes(description).anyMatch(TopologyNames::isDynamicSink),
                 TopicFlow.of(group, stored));
     }
 }

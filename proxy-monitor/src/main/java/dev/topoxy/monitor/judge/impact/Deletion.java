@@ -7,6 +7,7 @@ import static dev.topoxy.monitor.judge.impact.Impact.Outcome.UNKNOWN;
 import static dev.topoxy.monitor.judge.impact.Impact.Outcome.WRONG_RESULTS;
 
 import dev.topoxy.filters.topology.InternalTopics;
+import dev.topoxy.monitor.model.topic.ApplicationTopics.Role;
 import dev.topoxy.monitor.model.topic.ApplicationTopics.Source;
 import dev.topoxy.monitor.model.topic.ApplicationTopics.Use;
 import java.util.Optional;
@@ -21,7 +22,7 @@ public record Deletion(String topic, Optional<Boolean> createsTopics) {
     /** Returns the worst that the deletion does to any of an application's uses of the topic. */
     public Impact impactOn(TopicUser user) {
         Impact worst = Impact.together(user.topics().usesOf(topic).stream()
-                .map(use -> use.source() == Source.GUESSED
+                .map(use -> use.source() == Source.GUESSED && use.role() != Role.TABLE_INPUT
                         ? UNKNOWN.because("Only a name links it to the topic. Look for the topic in its code.")
                         : impactOn(use, user))
                 .toList());
@@ -43,7 +44,10 @@ public record Deletion(String topic, Optional<Boolean> createsTopics) {
                         + " It may stop if no other topic matches, or if it then has fewer tasks.");
             case GLOBAL_INPUT ->
                 STOPS.because("Its global store gets no more records, and no instance can start without the topic.");
-            case TABLE_INPUT -> LOSES_STATE.because("The topic is the only backup of one of its tables.");
+            case TABLE_INPUT ->
+                use.source() == Source.GUESSED
+                        ? STOPS.because("One of its tables has no changelog, so the topic may be its only backup.")
+                        : LOSES_STATE.because("The topic is the only backup of one of its tables.");
             case OUTPUT -> onWriter();
             case FORMER_OUTPUT ->
                 UNKNOWN.because("An earlier version wrote the topic, and a rollback would need it. Any version can"

@@ -122,7 +122,8 @@ public abstract sealed class Growth permits BeforeGrowth, AfterGrowth {
     }
 
     private List<Requirement> ofUse(Use use, TopicUser user, Optional<InputTasks> input, BrokerFacts facts) {
-        if (use.source() == Source.GUESSED) {
+        // A table that may be restored from the topic needs the same care as one that is.
+        if (use.source() == Source.GUESSED && use.role() != Role.TABLE_INPUT) {
             return List.of(mayRead(user, "Only a name links it to the topic."));
         }
         return switch (use.role()) {

@@ -49,6 +49,11 @@ final class CleanupRules {
             Cause.UNCERTAIN,
             "These changelogs delete old records, which is only right for window stores. Topoxy does not know the kind of store.");
 
+    private static final BrokerAnswer.Why UNKNOWN_TABLE = BrokerAnswer.Why.of(
+            Cause.UNCERTAIN,
+            "These topics delete old records, and fill tables without a changelog. That loses rows if `topology.optimization`"
+                    + " restores the tables from them. Topoxy has seen no such restore, so the tables may just have no logging.");
+
     private final RiskInspection inspection;
     private final Set<String> losingWhenTrimmed = new HashSet<>();
 
@@ -177,7 +182,9 @@ final class CleanupRules {
     }
 
     private void tableInput(String topic, CleanupPolicy actual) {
-        if (actual.deletes()) {
+        if (actual.deletes() && inspection.isGuessedTableInput(topic)) {
+            inspection.omit(UNKNOWN_TABLE, List.of(topic), Kind.TABLE_INPUT_EXPIRES);
+        } else if (actual.deletes()) {
             inspection.found(Risk.of(
                             Kind.TABLE_INPUT_EXPIRES,
                             "The only copy of a table expires in " + topic,

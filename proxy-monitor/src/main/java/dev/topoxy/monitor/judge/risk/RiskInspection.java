@@ -77,6 +77,13 @@ final class RiskInspection {
         return topicsThatAre(role -> role == Role.TABLE_INPUT || role == Role.GLOBAL_INPUT);
     }
 
+    /** Returns whether a table may have no logging, instead of being restored from one of the {@link #tableInputs}. */
+    boolean isGuessedTableInput(String topic) {
+        return topics.usesOf(topic).stream()
+                .filter(use -> use.role() == Role.TABLE_INPUT || use.role() == Role.GLOBAL_INPUT)
+                .allMatch(use -> use.source() == Source.GUESSED);
+    }
+
     List<String> written() {
         return topicsThatAre(role -> role == Role.OUTPUT || role.isInternal());
     }

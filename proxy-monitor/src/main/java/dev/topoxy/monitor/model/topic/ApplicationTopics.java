@@ -60,7 +60,7 @@ public record ApplicationTopics(
         DESCRIBED,
         /** The traffic, the client metrics or the brokers show the use. */
         OBSERVED,
-        /** Only the name of the topic or of a client suggests the use. */
+        /** Only the name of the topic or of a client suggests the use, or for a table the lack of a changelog. */
         GUESSED
     }
 

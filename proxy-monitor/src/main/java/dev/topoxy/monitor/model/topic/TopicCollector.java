@@ -56,6 +56,7 @@ public final class TopicCollector {
 
     private boolean isDescribed;
     private boolean hasPattern;
+    private boolean hasDynamicSink;
     private boolean hasAllChangelogs;
 
     /** The time until which an instance of an earlier version may have run. */
@@ -94,6 +95,7 @@ public final class TopicCollector {
         isDescribed = true;
         mixedUntil = summary.storedAt();
         hasPattern = summary.flow().hasPattern();
+        hasDynamicSink = summary.hasDynamicSink();
         hasAll(summary.storedAt(), Role.INPUT, Role.REPARTITION, Role.CHANGELOG);
         return this;
     }
@@ -133,7 +135,9 @@ public final class TopicCollector {
 
     /** Adds what the traffic has shown of the version that a published description belongs to. */
     void published(PartialTopology running) {
-        addAll(running.repartitionTopics(), Role.REPARTITION, Source.OBSERVED);
+        running.repartitionTopics().stream()
+                .filter(this::isInternal)
+                .forEach(topic -> add(topic, Role.REPARTITION, Source.OBSERVED));
         addAll(running.globalTopics(), Role.GLOBAL_INPUT, Source.OBSERVED);
         running.changelogs().forEach(this::changelog);
         running.outputs().forEach(topic -> written(topic, Source.OBSERVED, Optional.empty()));
@@ -141,10 +145,11 @@ public final class TopicCollector {
             allChangelogs(running.changelogs());
         }
         if (running.classic()) {
-            // The classic protocol does not name the inputs that serve as changelogs.
+            // The classic protocol does not name the inputs that serve as changelogs. Until a restore shows it, a table
+            // without a changelog may just as well have no logging.
             tableInputs.forEach((store, input) -> {
                 if (unlistedChangelogs.contains(InternalTopics.changelog(application, store))) {
-                    add(input, Role.TABLE_INPUT, Source.DESCRIBED);
+                    add(input, Role.TABLE_INPUT, Source.GUESSED);
                 }
             });
         }
@@ -257,15 +262,19 @@ public final class TopicCollector {
     /**
      * Returns whether a write that the description lacks is one of an earlier version. In a rolling deployment, the old
      * instances write their sinks until they leave. Any other write of the previous version still counts, because a
-     * dead-letter topic may get a record only rarely.
+     * dead-letter topic may get a record only rarely. So does a write to an old sink since this version has started, if this
+     * version has a sink that chooses its topic for each record.
      */
     private boolean isFormerWrite(Use write, EarlierTopics earlier) {
         if (!isDescribed || write.source() == Source.DESCRIBED) {
             return false;
         }
-        return earlier.sinks().contains(write.topic())
-                ? write.lastSeen().filter(mixedUntil::isBefore).isEmpty()
-                : write.lastSeen().filter(earlier.previousSince()::isAfter).isPresent();
+        if (!earlier.sinks().contains(write.topic())) {
+            return write.lastSeen().filter(earlier.previousSince()::isAfter).isPresent();
+        }
+        return hasDynamicSink
+                ? isOver(Role.INPUT, write.lastSeen())
+                : write.lastSeen().filter(mixedUntil::isBefore).isEmpty();
     }
 
     private void formerOutput(String topic, Source source) {

@@ -198,7 +198,20 @@ abstract class AbstractGrowthTest {
         List<String> writes = internal.excludeFrom(
                 TopologyNames.sinkTopics(client.description().subtopologies()));
         return new TopologySummary(
-                "", 0, NOW, 1, 0, 0, reads, Set.of(), writes, List.copyOf(internal.all()), List.of(), Map.of(), flow);
+                "",
+                0,
+                NOW,
+                1,
+                0,
+                0,
+                reads,
+                Set.of(),
+                writes,
+                List.copyOf(internal.all()),
+                List.of(),
+                Map.of(),
+                false,
+                flow);
     }
 
     private Application snapshot() {

@@ -8,6 +8,8 @@ import dev.topoxy.monitor.judge.risk.UncheckedRisks.Cause;
 import dev.topoxy.monitor.model.application.Application;
 import dev.topoxy.monitor.model.discovery.DiscoveredGroup;
 import dev.topoxy.monitor.model.offset.OffsetBreak;
+import dev.topoxy.monitor.model.topic.ApplicationTopics;
+import dev.topoxy.monitor.model.topic.ApplicationTopics.Source;
 import dev.topoxy.monitor.observe.group.Membership;
 import dev.topoxy.monitor.observe.query.CleanupPolicy;
 import dev.topoxy.monitor.observe.query.RequestedTopics;
@@ -157,5 +159,31 @@ class ChangelogRisksTest extends RiskFixture {
 
     private boolean provesLoss(Application application, OffsetBreak gap) {
         return checks.provesLoss(application, topicsOf(application, checks), gap);
+    }
+
+    @Test
+    void the_input_of_a_table_that_may_have_no_logging_is_not_checked() {
+        assertThat(reportOnTableInput(Source.OBSERVED).risks())
+                .extracting(Risk::kind)
+                .contains(Kind.TABLE_INPUT_EXPIRES);
+
+        RiskReport guessed = reportOnTableInput(Source.GUESSED);
+        assertThat(guessed.risks()).extracting(Risk::kind).doesNotContain(Kind.TABLE_INPUT_EXPIRES);
+        assertThat(guessed.notChecked())
+                .filteredOn(each -> each.kinds().contains(Kind.TABLE_INPUT_EXPIRES))
+                .flatExtracting(UncheckedRisks::topics)
+                .containsExactly("catalog");
+    }
+
+    private RiskReport reportOnTableInput(Source source) {
+        Application shop = classic("shop").build();
+        var use = new ApplicationTopics.Use("catalog", ApplicationTopics.Role.TABLE_INPUT, source, Optional.empty());
+        var topics = new ApplicationTopics("shop", true, true, List.of(use), List.of());
+        for (int round = 0; round < 2; round++) {
+            var unused = checks.inspect(shop, topics, List.of());
+            checks.askBrokers();
+            time.advance(Application.INTERVAL.toMillis());
+        }
+        return checks.report(shop, topics);
     }
 }

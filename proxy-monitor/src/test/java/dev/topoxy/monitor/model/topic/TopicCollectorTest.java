@@ -39,9 +39,32 @@ class TopicCollectorTest {
         "sink, 50, OUTPUT"
     })
     void a_write_belongs_to_the_version_that_can_have_made_it(String topic, int second, Role role) {
+        assertRole(topic, second, false, role);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"150, FORMER_OUTPUT", "250, OUTPUT", "270, OUTPUT"})
+    void a_rebalance_does_not_end_the_writes_of_a_sink_that_chooses_its_topics(int second, Role role) {
+        assertRole("old-sink", second, true, role);
+    }
+
+    private static void assertRole(String topic, int second, boolean hasDynamicSink, Role role) {
         var flow = new TopicFlow(List.of(), List.of(), Set.of());
         var current = new TopologySummary(
-                "", 0, at(200), 2, 0, 0, List.of(), Set.of(), List.of("sink"), List.of(), List.of(), Map.of(), flow);
+                "",
+                0,
+                at(200),
+                2,
+                0,
+                0,
+                List.of(),
+                Set.of(),
+                List.of("sink"),
+                List.of(),
+                List.of(),
+                Map.of(),
+                hasDynamicSink,
+                flow);
         var left = new Rebalance(1, at(260), Rebalance.Cause.LEFT, List.of(), List.of(), List.of());
         var write = new TopicUse.Use(topic, TopicUse.Kind.WRITTEN, at(second));
         Application shop = Application.builder("shop", at(300))
