@@ -89,7 +89,10 @@ final class WithdrawTopologyCommand extends Command {
                 AdminClient.json(client.delete(path + "/topology?digest=" + AdminClient.encode(digests.get(0)))),
                 Withdrawal.class);
         return (result.withdrawn() ? "Withdrew" : "Somebody else has just withdrawn")
-                + " the topology from the history of " + LogText.quoted(group) + ".\n";
+                + " the topology from the history of " + LogText.quoted(group) + ".\n"
+                + (result.remains()
+                        ? "An earlier publication of the same topology stays. To remove that too, run the command again.\n"
+                        : "");
     }
 
     private static List<Published> published(JsonNode history) {

@@ -25,7 +25,7 @@ function PublishDialog({cluster, group, onPublished, onClose}) {
       const published = await postText(`${path}/topology?running=${running}`, text);
       setState({result: {...published, path}});
       onPublished?.();
-      if (published.running) {
+      if (published.running && !published.doubtful) {
         dialog.current?.close();
       }
     } catch (failure) {
@@ -36,8 +36,7 @@ function PublishDialog({cluster, group, onPublished, onClose}) {
   async function undo() {
     setState({busy: true, result});
     try {
-      await withdraw(result.path, result.digest);
-      setState({withdrawn: true});
+      setState({withdrawn: await withdraw(result.path, result.digest)});
       onPublished?.();
     } catch (failure) {
       setState({result, error: failure.message});
@@ -61,7 +60,8 @@ function PublishDialog({cluster, group, onPublished, onClose}) {
             onInput=${event => setText(event.target.value)} />
         ${error !== undefined && html`<p role="alert"><${Sentence} text=${error} /></p>`}
         ${result !== undefined && html`<p role="status"><b>Stored.</b> <${Sentence} text=${result.text} /></p>`}
-        ${withdrawn && html`<p role="status"><b>Withdrawn.</b> The history no longer has this topology.</p>`}
+        ${withdrawn && html`<p role="status"><b>Withdrawn.</b>${' '}
+          ${withdrawn.remains ? 'An earlier publication of the same topology stays.' : 'The history no longer has this topology.'}</p>`}
         <footer>
           <label>
             <input type="checkbox" checked=${running} onChange=${event => setRunning(event.target.checked)} />
@@ -116,7 +116,7 @@ function WithdrawDialog({group, version, onWithdrawn, onClose}) {
         <h2 id="withdraw-title">
           Withdraw ${version.number === undefined ? 'this topology' : 'the topology of version ' + version.number}?
         </h2>
-        <p>Withdraw a topology that was published by mistake. Topoxy removes it from the history for good, and no longer
+        <p>Withdraw a topology that was published by mistake. Topoxy removes its last publication for good, and no longer
           counts it as a deployment. The topics that Topoxy has seen running stay.</p>
         ${error !== undefined && html`<p role="alert"><${Sentence} text=${error} /></p>`}
         <footer>

@@ -99,8 +99,9 @@ export async function postText(path, text) {
   return (await request(path, undefined, 'POST', text)).json();
 }
 
+/** Deletes something, and returns the JSON of the response. */
 export async function remove(path) {
-  await request(path, undefined, 'DELETE');
+  return (await request(path, undefined, 'DELETE')).json();
 }
 
 export async function getText(path, signal) {

@@ -5,7 +5,7 @@ import {moment} from '../lib/format.js';
 import {useJson} from '../lib/live.js';
 import {encode} from '../lib/names.js';
 import {ChangeNotes} from '../lib/numbers.js';
-import {setParams} from '../lib/router.js';
+import {href, setParams} from '../lib/router.js';
 import {isPushed} from '../lib/versions.js';
 import {Consequences, NO_CHANGES, Rejection} from '../components/consequences.js';
 import {Deployment} from '../components/deployment.js';
@@ -236,9 +236,17 @@ export function Versions({cluster, app, params}) {
     // A version that has run has only changed what ran before it.
     ?? (stored?.includes(to) ? undefined : stored?.[0]);
 
-  function showRest() {
+  async function showRest() {
     setParams({version: undefined, from: undefined});
     source.retry();
+    // An application with a mistyped name has only existed through its published topology.
+    try {
+      await getText(`clusters/${encode(cluster)}/applications/${encode(app.application)}`);
+    } catch (failure) {
+      if (failure.status === 404) {
+        location.replace(href({cluster}));
+      }
+    }
   }
 
   return html`

@@ -39,6 +39,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -389,7 +390,12 @@ class PublishApiTest extends AbstractApiTest {
         }
         assertThat(versionEvents()).hasSizeGreaterThan(1);
 
-        assertThat(withdraw(OLD, digests.getOrDefault("wrong", "")).body()).contains("true");
+        for (int left = Collections.frequency(List.of(pasted.split(" ", -1)), "wrong"); left > 0; left--) {
+            JsonNode result = MAPPER.readTree(
+                    withdraw(OLD, digests.getOrDefault("wrong", "")).body());
+            assertThat(result.get("withdrawn").asBoolean()).isTrue();
+            assertThat(result.get("remains").asBoolean()).isEqualTo(left > 1);
+        }
         model.diagnose();
 
         assertThat(stored("old")).doesNotContain("wrong");
@@ -399,6 +405,29 @@ class PublishApiTest extends AbstractApiTest {
         assertThat(json("/api/v1/clusters/main/versions").findValuesAsText("event"))
                 .containsExactly("deployed");
         assertThat(versionEvents()).containsExactly("Topoxy first saw version 1.");
+    }
+
+    /** With the same input, the pasted text is shown at once. With another, it waits for a deployment. */
+    @ParameterizedTest
+    @ValueSource(strings = {"in", "other"})
+    void an_earlier_version_keeps_its_description_if_that_is_pasted_again_and_withdrawn(String input) throws Exception {
+        String first = publishRunning(OLD, text("in", "first"));
+        streams.learn(new TopologyVersion("old", 1, new Uuid(8, 8)));
+        runs("old", input);
+        publishRunning(OLD, text(input, "second"));
+        JsonNode before = json(OLD + "/history");
+        assertThat(before.get("versions").findValuesAsText("origin")).containsExactly("published", "published");
+
+        publishRunning(OLD, text("in", "first"));
+        assertThat(json(OLD + "/history")).isNotEqualTo(before);
+        withdraw(OLD, first);
+        model.diagnose();
+
+        JsonNode after = json(OLD + "/history");
+        assertThat(after.get("versions")).isEqualTo(before.get("versions"));
+        assertThat(after.path("published")).isEmpty();
+        assertThat(get(OLD + "/topology.txt?version=1").body()).contains("Processor: first");
+        assertThat(get(OLD + "/topology.txt").body()).contains("Processor: second");
     }
 
     @Test

@@ -3,6 +3,7 @@ package dev.topoxy.filters.topology;
 import dev.topoxy.core.log.LogText;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -111,6 +112,25 @@ public record TopologyMatch(List<String> conflicts, List<String> doubts) {
             StreamsGroupTopologyDescription description, Collection<String> reported) {
         Set<String> nodes = TopologyNames.allNodes(description).map(Node::name).collect(Collectors.toSet());
         return missing(reported, nodes).findFirst().map(name -> "it lacks the step " + name + ", which clients report");
+    }
+
+    /**
+     * Returns a clause if the application has only been seen to write other topics than the outputs of a description. One
+     * further topic may be a dead-letter topic, but then the application would sooner or later also write an output.
+     */
+    public static Optional<String> otherOutputs(
+            String applicationId, StreamsGroupTopologyDescription description, Collection<String> written) {
+        List<String> outputs = InternalTopics.of(applicationId, description)
+                .excludeFrom(TopologyNames.sinkTopics(description.subtopologies()));
+        if (outputs.isEmpty()
+                || !Collections.disjoint(written, Set.copyOf(outputs))
+                || TopologyNames.allNodes(description).anyMatch(TopologyNames::isDynamicSink)) {
+            return Optional.empty();
+        }
+        return written.stream()
+                .findFirst()
+                .map(topic -> "the application writes " + LogText.quoted(topic) + ", and has not been seen to write "
+                        + LogText.quoted(outputs.get(0)));
     }
 
     private static Stream<String> missing(Collection<String> names, Set<String> from) {

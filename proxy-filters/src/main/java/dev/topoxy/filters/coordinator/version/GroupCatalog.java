@@ -253,7 +253,7 @@ public final class GroupCatalog {
     }
 
     /**
-     * Removes the published description with a digest from a group's history, if the history has it. Blocks.
+     * Undoes the last publication of the description with a digest, if the group's history has it. Blocks.
      *
      * @throws IllegalArgumentException if this catalog hides the group
      * @throws DescriptionUnavailableException if the store fails

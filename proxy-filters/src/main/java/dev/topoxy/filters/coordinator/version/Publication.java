@@ -8,16 +8,23 @@ import java.util.Optional;
  *
  * @param digest identifies the description
  * @param running whether the description is now shown as the topology of its application
+ * @param doubtful whether it is shown although the traffic differs from it in a way that is unusual
  * @param text sentences for the publisher that say whether the description is shown, or when it will be
  */
-public record Publication(String digest, boolean running, String text) {
+public record Publication(String digest, boolean running, boolean doubtful, String text) {
 
-    static Publication shown(String digest) {
-        return new Publication(digest, true, "It is shown as the running topology.");
+    static Publication shown(String digest, Optional<String> doubt) {
+        return new Publication(
+                digest,
+                true,
+                doubt.isPresent(),
+                "It is shown as the running topology."
+                        + doubt.map(clause -> " Check that it is the right one, because " + clause + ".")
+                                .orElse(""));
     }
 
     static Publication ofPushingClients(String digest) {
-        return new Publication(digest, false, "The clients send their own description, which is shown instead.");
+        return new Publication(digest, false, false, "The clients send their own description, which is shown instead.");
     }
 
     /**
@@ -30,6 +37,7 @@ public record Publication(String digest, boolean running, String text) {
             return new Publication(
                     digest,
                     false,
+                    false,
                     running.flatMap(choice -> choice.conflict(digest))
                                     .map(conflict -> "It does not match what runs: " + conflict + ". ")
                                     .orElse("")
@@ -37,7 +45,7 @@ public record Publication(String digest, boolean running, String text) {
                             + " publish it as running.");
         }
         if (running.isEmpty()) {
-            return new Publication(digest, false, "It is shown when the application connects through Topoxy.");
+            return new Publication(digest, false, false, "It is shown when the application connects through Topoxy.");
         }
         String text = running.get()
                 .conflict(digest)
@@ -47,6 +55,6 @@ public record Publication(String digest, boolean running, String text) {
                                 .map(doubt -> "It may not be what runs: " + doubt + ".")
                                 .orElse("It has the same topics as the topology that is shown.")
                         + " It is shown after the next restart, or at once if you publish it as running.");
-        return new Publication(digest, false, text);
+        return new Publication(digest, false, false, text);
     }
 }

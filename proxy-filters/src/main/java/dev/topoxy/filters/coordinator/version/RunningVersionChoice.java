@@ -29,6 +29,8 @@ import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescri
  *   <li>A description is never chosen if it <em>conflicts</em> with the observed topology, for example by reading other
  *       topics. Among the rest, the description with the fewest <em>doubts</em> is preferred. A doubt is a weaker
  *       difference, such as a state store without a changelog topic. {@link TopologyMatch} finds conflicts and doubts.
+ *   <li>A description is not chosen while the application only writes other topics than the description's outputs. One that
+ *       is already shown stays, because a dead-letter topic may be the first topic that new instances write.
  *   <li>A description that matches just as well as the one being shown replaces that one only after a restart, or if
  *       the publisher says that the new description is running.
  *   <li>A task assignment does not start a new version while the members subscribe to different topics, or if the
@@ -158,6 +160,10 @@ final class RunningVersionChoice {
         }
         Optional<Candidate> chosen = claimed.flatMap(this::waiting)
                 .filter(candidate -> candidate.conflict().isEmpty())
+                // The publisher may know of new instances that have not written anything yet.
+                .filter(candidate -> otherOutputs(
+                                candidate, evidence.seen.topics().outputs())
+                        .isEmpty())
                 .or(this::choose);
         Optional<DescriptionVersion> description = chosen.map(Candidate::version);
         if (!continues()) {
@@ -256,10 +262,21 @@ final class RunningVersionChoice {
     }
 
     /** Returns the first of the candidates with the fewest doubts. */
-    private static Optional<Candidate> best(Stream<Candidate> candidates) {
+    private Optional<Candidate> best(Stream<Candidate> candidates) {
         return candidates
-                .filter(each -> each.conflict().isEmpty())
+                .filter(each -> obstacle(each).isEmpty())
                 .reduce((first, other) -> other.doubts() < first.doubts() ? other : first);
+    }
+
+    /** Returns a clause that says why a description cannot become the one that is shown. */
+    private Optional<String> obstacle(Candidate candidate) {
+        return candidate.conflict().or(() -> otherOutputs(candidate, topology.outputs()));
+    }
+
+    private Optional<String> otherOutputs(Candidate candidate, List<String> written) {
+        return written.isEmpty()
+                ? Optional.empty()
+                : TopologyMatch.otherOutputs(groupId, candidate.version.description(), written);
     }
 
     private Optional<Candidate> waiting(String digest) {
@@ -268,7 +285,7 @@ final class RunningVersionChoice {
 
     /** Returns a clause that says why a waiting description cannot be running. */
     Optional<String> conflict(String digest) {
-        return waiting(digest).flatMap(Candidate::conflict);
+        return waiting(digest).flatMap(this::obstacle);
     }
 
     /** Returns a clause that says why a waiting description may not be running. */
@@ -291,6 +308,6 @@ final class RunningVersionChoice {
                         .findFirst()
                         .map(this::candidate))
                 .flatMap(each ->
-                        each.conflict().or(() -> each.match.doubts().stream().findFirst()));
+                        obstacle(each).or(() -> each.match.doubts().stream().findFirst()));
     }
 }

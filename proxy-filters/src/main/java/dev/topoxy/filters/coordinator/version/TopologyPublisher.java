@@ -61,7 +61,7 @@ record TopologyPublisher(TopologyVersions versions, TopologyHistory store, int m
                 return after.newest()
                                 .filter(newest -> newest.digest().equals(version.digest()))
                                 .isPresent()
-                        ? Publication.shown(version.digest())
+                        ? Publication.shown(version.digest(), choice.flatMap(each -> each.doubt(version.digest())))
                         : Publication.waiting(
                                 version.digest(), choice, versions.running().noticesDeployments());
             }
@@ -70,18 +70,20 @@ record TopologyPublisher(TopologyVersions versions, TopologyHistory store, int m
     }
 
     /**
-     * Removes a published description from the history. Blocks. A concurrent write of another proxy can be merged with the
-     * result and bring the description back, so this only returns once the stored history lacks it.
+     * Undoes the last publication of a description. Blocks. A concurrent write of another proxy can be merged with the result
+     * and bring that publication back, so this only returns once the stored history lacks it.
      *
      * @throws java.util.concurrent.CompletionException if the description store fails
      */
     Withdrawal withdraw(String groupId, String digest) {
+        Optional<Instant> publication = versions.read(groupId).lastPublication(digest);
         for (int attempt = 0; attempt <= MAX_ATTEMPTS; attempt++) {
             ObservedHistory before = versions.read(groupId);
-            ObservedHistory after = before.withdrawing(digest);
-            if (after.equals(before)) {
-                return new Withdrawal(attempt > 0);
+            Optional<Instant> last = before.lastPublication(digest);
+            if (last.isEmpty() || !last.equals(publication)) {
+                return new Withdrawal(attempt > 0, last.isPresent());
             }
+            ObservedHistory after = before.withdrawing(digest);
             if (versions.write(groupId, before, after)) {
                 versions.refresh(groupId, false);
             }

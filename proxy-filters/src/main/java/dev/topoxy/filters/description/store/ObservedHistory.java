@@ -63,13 +63,28 @@ public record ObservedHistory(
         return new ObservedHistory(changedAt, versions, prepend(version, published));
     }
 
-    /** Returns the history without a published description. {@link WithdrawnVersions} says what becomes of its entry. */
+    /**
+     * Returns the history without the last publication of a description. If that description has not run since, the versions
+     * stay as they are, even if an earlier one has the same description. Otherwise {@link WithdrawnVersions} says what
+     * becomes of its entry.
+     */
     public ObservedHistory withdrawing(String digest) {
-        var rest = new ObservedHistory(
-                changedAt,
-                WithdrawnVersions.without(digest, versions),
-                published.stream().filter(each -> !each.digest().equals(digest)).toList());
+        List<DescriptionVersion> waiting =
+                published.stream().filter(each -> !each.digest().equals(digest)).toList();
+        if (waiting.size() < published.size()) {
+            return new ObservedHistory(changedAt, versions, waiting);
+        }
+        var rest = new ObservedHistory(changedAt, WithdrawnVersions.without(digest, versions), published);
         return rest.equals(this) ? this : rest.withoutRepeats();
+    }
+
+    /** Returns the time of the entry that {@link #withdrawing} would remove, if the history has the description. */
+    public Optional<Instant> lastPublication(String digest) {
+        return Stream.concat(published.stream(), versions.stream())
+                .filter(each ->
+                        each.origin() == Origin.PUBLISHED && each.digest().equals(digest))
+                .map(DescriptionVersion::storedAt)
+                .findFirst();
     }
 
     /** Returns the history after another version has started, or an earlier one has returned. */

@@ -22,23 +22,47 @@ import java.util.function.Predicate;
  *   <li>If the version after it has the same topics, that version is its correction, and has started in its place.
  *   <li>Otherwise the entry stays, as a version of which only the topics are known.
  * </ol>
+ *
+ * <p>A description can have run several times. If only a new publication can have brought it back the last time, the earlier
+ * runs stay. If it has come back with its topics, as in a rollback, one publication is behind all runs, and they all go.
  */
 final class WithdrawnVersions {
 
     private WithdrawnVersions() {}
 
-    /** Returns versions in the order of {@link VersionLists} without the description that has a digest. */
+    /** Returns versions in the order of {@link VersionLists} without the last publication of the description with a digest. */
     static List<DescriptionVersion> without(String digest, List<DescriptionVersion> versions) {
         Predicate<DescriptionVersion> isWrong =
                 each -> each.origin() == Origin.PUBLISHED && each.digest().equals(digest);
         List<DescriptionVersion> rest = new ArrayList<>(versions);
         versions.stream().filter(isWrong.and(DescriptionVersion::hasReturned)).forEach(each -> split(each, rest));
+        int last = (int) rest.stream().takeWhile(isWrong.negate()).count();
+        if (last < rest.size() && isOwnPublication(last, rest)) {
+            withdraw(last, rest);
+            return rest;
+        }
         for (int i = rest.size() - 1; i >= 0; i--) {
             if (isWrong.test(rest.get(i))) {
                 withdraw(i, rest);
             }
         }
         return rest;
+    }
+
+    /**
+     * Returns whether the traffic cannot have chosen the description at an index. Either nothing was seen of that run, or
+     * it has displaced another description with the same topics.
+     */
+    private static boolean isOwnPublication(int index, List<DescriptionVersion> versions) {
+        DescriptionVersion run = versions.get(index);
+        return seenTopology(run)
+                .map(seen -> versions.stream()
+                        .skip(index + 1L)
+                        .limit(1)
+                        .anyMatch(before -> before.origin() == Origin.PUBLISHED
+                                && !before.digest().equals(run.digest())
+                                && has(seen, before)))
+                .orElse(true);
     }
 
     /** Gives the first run of a version that has returned an entry of its own, because it has other neighbors. */

@@ -339,4 +339,62 @@ class RunningVersionChoiceTest {
 
         assertThat(history.versions()).extracting(DescriptionVersion::digest).containsExactly(digest);
     }
+
+    @Test
+    void the_text_of_another_application_with_the_same_input_is_not_shown_even_if_it_is_said_to_run() throws Exception {
+        assigned = topology(true, List.of(List.of("in")));
+        outputs = List.of("out");
+        observe();
+
+        String digest = publish(builder -> builder.stream("in").to("foreign"), true);
+        assertThat(newest().origin()).isEqualTo(Origin.OBSERVED);
+        assertThat(choice().conflict(digest).orElseThrow()).contains("'out'", "'foreign'");
+
+        restartWith(assigned);
+        assertThat(newest().origin()).isEqualTo(Origin.OBSERVED);
+
+        outputs = List.of("foreign");
+        observe();
+        assertThat(newest().digest()).as("once it is deployed").isEqualTo(digest);
+    }
+
+    @Test
+    void a_dead_letter_topic_neither_keeps_a_description_from_being_shown_nor_ends_that() throws Exception {
+        outputs = List.of("dead-letters", "out");
+        observe();
+        String digest = publish(RunningVersionChoiceTest::count, true);
+        assertThat(newest().digest()).isEqualTo(digest);
+
+        restartWith(assigned);
+        outputs = List.of("dead-letters");
+        observe();
+
+        assertThat(history.versions()).extracting(DescriptionVersion::digest).containsExactly(digest);
+        assertThat(choice().mismatch()).isEmpty();
+    }
+
+    @Test
+    void a_new_version_with_another_output_can_be_said_to_run_before_it_has_written() throws Exception {
+        assigned = topology(true, List.of(List.of("in")));
+        outputs = List.of("out");
+        observe();
+        restartWith(assigned);
+
+        String digest = publish(builder -> builder.stream("in").to("new"), true);
+
+        assertThat(newest().digest()).isEqualTo(digest);
+    }
+
+    @Test
+    void a_description_that_has_returned_with_its_topics_is_withdrawn_from_all_its_runs() throws Exception {
+        String first = publish(RunningVersionChoiceTest::count, false);
+        publish(RunningVersionChoiceTest::countTwice, false);
+        restartWith(counting("counts", "more"));
+        restartWith(counting("counts"));
+
+        history = history.withdrawing(first);
+        observe();
+
+        assertThat(history.lastPublication(first)).isEmpty();
+    }
 }

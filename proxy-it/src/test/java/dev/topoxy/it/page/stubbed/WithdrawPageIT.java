@@ -73,4 +73,20 @@ class WithdrawPageIT extends StubbedPage {
 
         assertWithdrawn();
     }
+
+    @Test
+    void withdrawing_the_only_topology_of_a_mistyped_application_leads_to_the_overview() throws Exception {
+        browser.click(".publish .withdraw + .button");
+        model.applications()
+                .groups()
+                .publish("mistyped", Described.small("clicks", "step", "store", "out"), "ci", true);
+        open("main/applications/mistyped/versions", ".history ~ .withdraw");
+
+        browser.click(".history ~ .withdraw");
+        await(".publish[open]");
+        browser.click(".publish .primary");
+
+        await(".application-table");
+        assertThat(browser.evaluate("document.body.textContent").textValue()).doesNotContain("cannot be loaded");
+    }
 }
