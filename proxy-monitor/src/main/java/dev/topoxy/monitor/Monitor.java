@@ -25,6 +25,7 @@ import dev.topoxy.monitor.model.discovery.DiscoveredGroups;
 import dev.topoxy.monitor.model.discovery.Discovery;
 import dev.topoxy.monitor.model.expectation.DeclaredLimitsByPattern;
 import dev.topoxy.monitor.model.progress.ClusterOffsets;
+import dev.topoxy.monitor.model.topic.MissingTopics;
 import dev.topoxy.monitor.observe.backlog.MissedTraffic;
 import dev.topoxy.monitor.observe.backlog.Observations;
 import dev.topoxy.monitor.observe.group.ConsumerGroups;
@@ -97,6 +98,7 @@ public final class Monitor implements AutoCloseable {
     private final TaskQueue signsOfLife;
     private final TaskQueue diagnoses;
     private final TaskQueue brokerChecks;
+    private final MissingTopics missingTopics;
 
     private MonitorSettings settings = ALL_OFF;
     private Optional<TelemetryPipeline> telemetry = Optional.empty();
@@ -187,6 +189,7 @@ public final class Monitor implements AutoCloseable {
         // This tick has its own queue, so that a slow diagnosis is not mistaken for a pause of the whole process.
         signsOfLife = runner.newQueue("alive-" + setup.cluster());
         signsOfLife.repeat(() -> ProcessPauseDetector.TICK_INTERVAL, groups.pauses()::tick);
+        missingTopics = new MissingTopics(setup.cluster(), queries.separately(), setup.telemetryShare(), runner);
         brokerChecks = runner.newQueue("brokers-" + setup.cluster());
         diagnoses = runner.newQueue("diagnosis-" + setup.cluster());
         diagnoses.repeat(() -> Application.INTERVAL, () -> diagnose(waits));
@@ -308,7 +311,8 @@ public final class Monitor implements AutoCloseable {
 
     /** Returns a view of the applications that users may see. The view is valid until the settings change. */
     Applications newView() {
-        Applications all = Applications.of(diagnostician, Optional.of(queries.separately()), clock);
+        Applications all = Applications.of(diagnostician, Optional.of(queries.separately()), clock)
+                .with(missingTopics);
         return setup.ownApplicationsOnly()
                 ? all.restrictedTo(name -> coordinator.deployments().hasHeldJoins(name) || own.contains(name))
                 : all;
@@ -357,6 +361,7 @@ public final class Monitor implements AutoCloseable {
     @Override
     public void close() {
         brokerChecks.close();
+        missingTopics.close();
         signsOfLife.close();
         observations.close();
         diagnoses.closeAndWait(diagnostician::close, CLOSE_TIMEOUT);

@@ -23,6 +23,7 @@ import dev.topoxy.monitor.model.application.WaitSource;
 import dev.topoxy.monitor.model.discovery.DiscoveredGroups;
 import dev.topoxy.monitor.model.expectation.DeclaredLimitsByPattern;
 import dev.topoxy.monitor.model.progress.ClusterOffsets;
+import dev.topoxy.monitor.model.topic.MissingTopics;
 import dev.topoxy.monitor.observe.group.GroupRegistry;
 import dev.topoxy.monitor.observe.query.AdminConnection;
 import dev.topoxy.monitor.observe.query.AdminQueries;
@@ -281,7 +282,8 @@ public final class StubbedModel {
                     parts.runner);
             diagnostician.timelines().storeIn(parts.history.flatMap(TopologyHistory::timelines));
             diagnostician.updateOverview();
-            applications = Applications.of(diagnostician, Optional.of(parts.brokers), parts.clock);
+            applications = Applications.of(diagnostician, Optional.of(parts.brokers), parts.clock)
+                    .with(new MissingTopics("main", parts.brokers, parts.telemetryShare, parts.runner));
         }
 
         public Applications applications() {

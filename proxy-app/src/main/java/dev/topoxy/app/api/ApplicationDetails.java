@@ -73,7 +73,7 @@ public record ApplicationDetails(
                 ApplicationSummary.of(cluster, verdict),
                 verdict.risks().notChecked().stream().map(NotCheckedEntry::of).toList(),
                 application.offsets().learned(),
-                TopicState.all(application, names),
+                TopicState.all(cluster, application, names),
                 cluster.groups().rejection(name).orElse(null),
                 cluster.groups().topologyState(name).mismatch().orElse(null),
                 NodeLoad.all(application),

@@ -14,7 +14,11 @@ import dev.topoxy.monitor.model.topic.TopicDirectory.Links;
 import java.util.List;
 import java.util.Objects;
 import java.util.OptionalInt;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.ToIntFunction;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,7 +34,8 @@ record LineageApi(ClusterLookup clusters, Drawings drawings, long maxBytes) {
 
     record StoreUsers(String store, List<String> users, int skipped) {}
 
-    record Lineage(List<Topics> applications, int skipped) {}
+    /** @param missingTopics those of the topics that the brokers are known not to have, sorted */
+    record Lineage(List<Topics> applications, List<String> missingTopics, int skipped) {}
 
     /**
      * The external topics of an application.
@@ -86,13 +91,21 @@ record LineageApi(ClusterLookup clusters, Drawings drawings, long maxBytes) {
             }
             return true;
         });
-        return new Lineage(links.stream().map(Topics::of).toList(), directory.skipped());
+        Set<String> missing = clusters.applications(request)
+                .missingAmong(links.stream()
+                        .flatMap(each -> Stream.concat(each.reads().stream(), each.writes().stream()))
+                        .collect(Collectors.toSet()));
+        return new Lineage(links.stream().map(Topics::of).toList(), List.copyOf(missing), directory.skipped());
     }
 
     /** Returns a diagram of all applications and the topics between them. */
     private Diagram diagram(AdminRequest request) {
         Diagram diagram = new Diagram();
-        for (Topics topics : lineage(request).applications) {
+        Lineage lineage = lineage(request);
+        Set<String> missing = Set.copyOf(lineage.missingTopics);
+        ToIntFunction<String> shapeOf =
+                topic -> shape(diagram, Kind.TOPIC, topic, missing.contains(topic) ? "missing" : "");
+        for (Topics topics : lineage.applications) {
             List<String> writes = Objects.requireNonNullElse(topics.writes, List.of());
             int application = shape(
                     diagram,
@@ -101,8 +114,8 @@ record LineageApi(ClusterLookup clusters, Drawings drawings, long maxBytes) {
                     topics.writes == null || topics.writesPartial != null ? "partial" : "");
             topics.reads.stream()
                     .sorted()
-                    .forEach(topic -> diagram.line(shape(diagram, Kind.TOPIC, topic, ""), application, Mark.NONE));
-            writes.forEach(topic -> diagram.line(application, shape(diagram, Kind.TOPIC, topic, ""), Mark.NONE));
+                    .forEach(topic -> diagram.line(shapeOf.applyAsInt(topic), application, Mark.NONE));
+            writes.forEach(topic -> diagram.line(application, shapeOf.applyAsInt(topic), Mark.NONE));
         }
         return diagram;
     }

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** API endpoint that finds applications, topics and state stores by a part of their names. */
 record SearchApi(ClusterLookup clusters) {
@@ -21,7 +22,12 @@ record SearchApi(ClusterLookup clusters) {
 
     record SearchResults(List<Result> results, int skipped) {}
 
-    record Result(String kind, String name, List<String> applications) {}
+    /** @param missing true for a topic that the brokers are known not to have; otherwise null */
+    record Result(
+            String kind,
+            String name,
+            List<String> applications,
+            @Nullable Boolean missing) {}
 
     Route route() {
         return Route.get(ClusterLookup.CLUSTER + "/search", request -> AdminResponse.json(search(request)));
@@ -40,6 +46,7 @@ record SearchApi(ClusterLookup clusters) {
             each.names().forEach(topic -> topics.add(topic, each.application()));
             each.stores().forEach(store -> stores.add(store, each.application()));
         });
+        clusters.applications(request).missingAmong(topics.best.keySet()).forEach(topics::markMissing);
         return new SearchResults(
                 Stream.of(applications, topics, stores)
                         .flatMap(each -> each.best.values().stream())
@@ -68,11 +75,15 @@ record SearchApi(ClusterLookup clusters) {
                             .thenComparing(Comparator.naturalOrder()));
         }
 
+        void markMissing(String name) {
+            best.computeIfPresent(name, (same, result) -> new Result(kind, name, result.applications, true));
+        }
+
         void add(String name, String application) {
             if (!lowerCase(name).contains(query)) {
                 return;
             }
-            Result result = best.computeIfAbsent(name, first -> new Result(kind, name, new ArrayList<>()));
+            Result result = best.computeIfAbsent(name, first -> new Result(kind, name, new ArrayList<>(), null));
             if (result.applications.size() < MAX_APPLICATIONS) {
                 result.applications.add(application);
             }

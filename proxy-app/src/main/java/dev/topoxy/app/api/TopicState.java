@@ -14,11 +14,13 @@ import dev.topoxy.monitor.observe.offset.ObservedPartition.Log;
 import dev.topoxy.monitor.observe.telemetry.ApplicationMetrics.Direction;
 import dev.topoxy.monitor.observe.telemetry.ApplicationMetrics.Flow;
 import dev.topoxy.monitor.observe.telemetry.ApplicationMetrics.Lag;
+import dev.topoxy.monitor.view.Applications;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -27,12 +29,14 @@ import org.jspecify.annotations.Nullable;
  * Part of the API response about an application: one topic that it reads or writes, with the rates and the lag in each
  * partition.
  *
+ * @param missing true if the brokers have said that they do not have the topic; otherwise null
  * @param estimates names of the fields whose values are estimates, such as {@code lag}
  * @param partitions the partitions whose lag is known
  */
 public record TopicState(
         String topic,
         String kind,
+        @Nullable Boolean missing,
         @Nullable Double inPerSecond,
         @Nullable Double outPerSecond,
         @Nullable Double arrivingPerSecond,
@@ -171,7 +175,7 @@ public record TopicState(
         return names;
     }
 
-    static List<TopicState> all(Application application, ApplicationTopics known) {
+    static List<TopicState> all(Applications cluster, Application application, ApplicationTopics known) {
         SortedMap<String, String> kinds = new TreeMap<>();
         application.offsets().outputs().forEach(output -> kinds.put(output.topic(), "output"));
         for (Flow flow : application.metrics().flows()) {
@@ -184,12 +188,13 @@ public record TopicState(
         known.writes().forEach(topic -> kinds.putIfAbsent(topic, "output"));
         known.reads().forEach(topic -> kinds.put(topic, "input"));
         known.topics(ApplicationTopics.Role.REPARTITION::equals).forEach(topic -> kinds.put(topic, "internal"));
+        Set<String> missing = cluster.missingAmong(kinds.keySet());
         return kinds.entrySet().stream()
-                .map(each -> of(application, each.getKey(), each.getValue()))
+                .map(each -> of(application, each.getKey(), each.getValue(), missing.contains(each.getKey())))
                 .toList();
     }
 
-    private static TopicState of(Application application, String topic, String kind) {
+    private static TopicState of(Application application, String topic, String kind, boolean isMissing) {
         LagAndRates figures = application.figures(topic::equals);
         List<PartitionLag> partitions = figures.isLagReported()
                 ? application.metrics().lags().stream()
@@ -204,6 +209,7 @@ public record TopicState(
         return new TopicState(
                 topic,
                 kind,
+                isMissing ? true : null,
                 Numbers.rounded(figures.rate(Direction.CONSUMED)),
                 Numbers.rounded(figures.rate(Direction.PRODUCED)),
                 Numbers.rounded(figures.offsets().arrivingPerSecond()),

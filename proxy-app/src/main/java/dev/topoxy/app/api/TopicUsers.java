@@ -24,6 +24,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The API's response about a topic: who uses it, and what a change would do to them.
  *
+ * @param missing true if the brokers have said that they do not have the topic; otherwise null
  * @param hasUnknownWriter whether the topic has had records, although no application is known to have written it
  * @param gaps why users may be missing. A change is never safe while there are any.
  * @param limits what this proxy can never see
@@ -32,6 +33,7 @@ import org.jspecify.annotations.Nullable;
 public record TopicUsers(
         String topic,
         @Nullable Integer partitions,
+        @Nullable Boolean missing,
         List<String> readers,
         List<String> writers,
         List<String> internalTo,
@@ -114,6 +116,7 @@ public record TopicUsers(
         return new TopicUsers(
                 topic,
                 report.partitions().isPresent() ? report.partitions().getAsInt() : null,
+                report.isMissing() ? true : null,
                 applications(uses, Role::isRead),
                 applications(uses, Role.OUTPUT::equals),
                 applications(uses, Role::isInternal),

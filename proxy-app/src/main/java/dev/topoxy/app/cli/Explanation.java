@@ -288,7 +288,10 @@ final class Explanation {
             lines.paragraph(INDENT, "Partitions: " + counts(application.partitionStates()));
         }
         for (TopicState topic : details.topics()) {
-            if (!topic.partitions().isEmpty() || !topic.unknownPartitions().isEmpty()) {
+            if (Boolean.TRUE.equals(topic.missing())) {
+                lines.add(INDENT + topic.topic() + ": the topic does not exist");
+            } else if (!topic.partitions().isEmpty()
+                    || !topic.unknownPartitions().isEmpty()) {
                 lines.add(INDENT + topic.topic() + ": " + behind(topic.lag(), topic.lagMs(), topic.estimates()));
                 partitions(topic, details);
             }

@@ -140,6 +140,7 @@ function TopicDetails({shape, drawing, notes, app, cluster}) {
   return html`
     <${Panel} title=${shape.label} fullName=${shape.name}
         kind=${[KINDS[shape.role] ?? 'Topic', ...uses].filter(Boolean).join(' · ')}>
+      ${topic.missing && html`<p class="reason warning">The brokers do not have this topic.</p>`}
       ${topic.lag !== undefined && html`
         <${Big} value=${amount(topic.lag)} text=${'records behind' + (topic.estimates?.includes('lag') ? ', estimated' : '')}
             tone=${tone} />

@@ -10,9 +10,10 @@ import {Name, Sentence} from './text.js';
 const PAUSE_MS = 120;
 const MAX_PER_KIND = 10;
 
-function explanation({kind, applications}) {
+function explanation({kind, applications, missing}) {
   const users = listing(applications.map(name => readable(name, 40)), 2);
-  return kind === 'application' ? 'Application' : kind === 'topic' ? 'Topic of ' + users : 'Store of ' + users;
+  const topic = missing ? 'Missing topic of ' : 'Topic of ';
+  return kind === 'application' ? 'Application' : kind === 'topic' ? topic + users : 'Store of ' + users;
 }
 
 /** Stores with the same name in different applications have nothing in common, so each is a result of its own. */

@@ -25,6 +25,10 @@ function words(constant) {
   return constant.replace('_', ' ');
 }
 
+function evidence(role, source) {
+  return role === 'table_input' && source === 'guessed' ? 'Guessed, because the table has no changelog' : SOURCES[source];
+}
+
 function Uses({users: {uses, hasUnknownWriter}, cluster, now}) {
   return html`
     <ul class="topic-uses">
@@ -32,7 +36,7 @@ function Uses({users: {uses, hasUnknownWriter}, cluster, now}) {
         <li>
           <a class="link" href=${href({cluster, application})}><${Name} of=${application} length=${60} /></a>
           <span>${words(role)}</span>
-          <small>${SOURCES[source]}${lastSeen === undefined ? '' : ', last seen ' + moment(lastSeen, now)}</small>
+          <small>${evidence(role, source)}${lastSeen === undefined ? '' : ', last seen ' + moment(lastSeen, now)}</small>
         </li>`)}
     </ul>
     ${hasUnknownWriter && html`<p class="reason warning">A producer that Topoxy does not know has written the topic.</p>`}
@@ -103,6 +107,7 @@ export function TopicUsers({cluster, topic, now}) {
     return html`<${NotLoaded} what="answer" source=${source} />`;
   }
   return html`
+    ${users.missing && html`<p class="reason warning">The brokers do not have this topic.</p>`}
     <h3>Used by</h3>
     <${Uses} users=${users} cluster=${cluster} now=${now} />
     <h3>What would a change break?</h3>

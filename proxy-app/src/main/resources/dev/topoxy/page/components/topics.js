@@ -85,8 +85,8 @@ function Topic({topic, startsOpen, scale, app, cluster}) {
         <${Cell} value=${topic.inPerSecond} format=${amount} wide><${Estimate} kind="in" of=${topic} field="inPerSecond" /></${Cell}>
         <td class="wide-only" colspan="2" />
         <td class="owner quiet">
-          ${[partitions.length > 0 && plural(partitions.length, 'partition'), topic.kind === 'internal' && 'internal']
-            .filter(Boolean).join(', ')}
+          ${[topic.missing ? 'missing' : partitions.length > 0 && plural(partitions.length, 'partition'),
+            topic.kind === 'internal' && 'internal'].filter(Boolean).join(', ')}
         </td>
       </tr>
       ${open && shown.map(partition => html`

@@ -34,13 +34,18 @@ function tasksBySubtopology(app) {
   return grouped;
 }
 
-/** Returns the applications that read and write each topic. */
+const MISSING = {note: 'missing', tone: 'missing'};
+
+/** Returns the applications that read and write each topic, and whether the brokers lack it. */
 export function topicUsers(lineage) {
   const users = new Map();
   const of = topic => users.get(topic) ?? users.set(topic, {readers: [], writers: []}).get(topic);
   for (const {group, reads, writes = []} of lineage?.applications ?? []) {
     reads.forEach(topic => of(topic).readers.push(group));
     writes.forEach(topic => of(topic).writers.push(group));
+  }
+  for (const topic of lineage?.missingTopics ?? []) {
+    of(topic).missing = true;
   }
   return users;
 }
@@ -80,6 +85,9 @@ export class LiveNumbers {
 
   #topic({name, role, observed}) {
     const topic = this.topics.get(name) ?? {};
+    if (topic.missing) {
+      return {...MISSING, tone: this.topicTone(name) || MISSING.tone};
+    }
     if (observed) {
       return {tone: this.topicTone(name), note: 'observed'};
     }
@@ -222,8 +230,8 @@ export class LineageNotes {
       const note = app.stopped ? 'not running' : app.lag === undefined ? 'lag unknown' : behind(app, app);
       return {note, status: app.status, tone: {critical: 'critical', warning: 'warning'}[app.status] ?? ''};
     }
-    const {readers = []} = this.users.get(name) ?? {};
-    return {note: readers.length === 0 ? 'no reader known' : 'read by ' + readers.length};
+    const {readers = [], missing} = this.users.get(name) ?? {};
+    return missing ? MISSING : {note: readers.length === 0 ? 'no reader known' : 'read by ' + readers.length};
   }
 
   step() {

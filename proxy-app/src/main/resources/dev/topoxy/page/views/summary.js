@@ -60,7 +60,7 @@ function Outputs({app, cluster}) {
       <ul class="items">
         ${topics.map(topic => html`
           <${Item} key=${topic.topic} icon="topic" name=${topic.topic} node=${'t:' + topic.topic} app=${app} cluster=${cluster}>
-            ${topic.outPerSecond === undefined ? html`<${Missing} />`
+            ${topic.missing ? html`<${Missing} text="missing" />` : topic.outPerSecond === undefined ? html`<${Missing} />`
               : html`<${Estimate} kind="out" of=${topic} field="outPerSecond" />${rate(topic.outPerSecond)}`}
           </${Item}>`)}
       </ul>

@@ -1,6 +1,7 @@
 package dev.topoxy.app.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.topoxy.app.testkit.Described;
@@ -33,6 +34,7 @@ import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.ClusterAuthorizationException;
+import org.apache.kafka.common.errors.TopicAuthorizationException;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatResponseData;
 import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription;
@@ -356,5 +358,67 @@ class TopicUsersApiTest extends AbstractApiTest {
         brokers.errors.put("createsTopics", new ClusterAuthorizationException("denied"));
         assertThat(deletionOf("out").get("outcome").asText()).isEqualTo("unknown");
         assertThat(deletionOf("out").get("reason").asText()).contains("DESCRIBE_CONFIGS");
+    }
+
+    @Test
+    void a_topic_that_the_brokers_do_not_have_is_missing_in_every_view() throws Exception {
+        brokers.deleted.add("out");
+        push("shop", new Uuid(1, 1), Described.small("orders", "p", "counts", "out"));
+
+        await().untilAsserted(() -> assertThat(texts(json(CLUSTER + "/lineage").get("missingTopics")))
+                .containsExactly("out"));
+        assertThat(get(CLUSTER + "/lineage.mmd").body())
+                .contains("out (missing)")
+                .containsOnlyOnce("missing");
+        assertThat(markedMissing("/search?query=o", "name")).containsExactly("out");
+        assertThat(markedMissing("/applications/shop", "topic")).containsExactly("out");
+        assertThat(markedMissing("/topics/out", "topic")).containsExactly("out");
+
+        brokers.deleted.clear();
+        assertThat(markedMissing("/topics/out", "topic")).isEmpty();
+        assertThat(json(CLUSTER + "/lineage").get("missingTopics")).isEmpty();
+    }
+
+    private List<String> markedMissing(String path, String nameField) throws Exception {
+        return json(CLUSTER + path).findParents("missing").stream()
+                .map(each -> each.get(nameField).asText())
+                .toList();
+    }
+
+    @Test
+    void a_topic_that_topoxy_may_not_describe_is_not_missing_and_not_asked_for_with_each_request() throws Exception {
+        brokers.errors.put("partitions", new TopicAuthorizationException("denied"));
+        push("shop", new Uuid(1, 1), Described.small("orders", "p", "counts", "out"));
+
+        for (int i = 0; i < 5; i++) {
+            assertThat(json(CLUSTER + "/lineage").get("missingTopics")).isEmpty();
+        }
+        assertThat(brokers.asked)
+                .filteredOn(batch -> batch.subject().equals("partitions"))
+                .hasSizeLessThan(5);
+    }
+
+    @Test
+    void the_input_of_a_classic_table_without_a_changelog_is_only_guessed_to_be_its_backup() throws Exception {
+        publish(withTable(), classic(List.of("catalog", "orders"), List.of(COUNTS_CHANGELOG)));
+
+        assertThat(json(CLUSTER + "/topics/catalog").get("uses").findValuesAsText("source"))
+                .containsExactly("described", "guessed");
+        assertThat(deletionOf("catalog").get("outcome").asText()).isEqualTo("stops");
+    }
+
+    @Test
+    void a_topic_of_the_user_that_only_ends_like_a_repartition_topic_is_not_left_behind() throws Exception {
+        StreamsBuilder builder = new StreamsBuilder();
+        builder.stream("orders").to("orders-repartition");
+        builder.stream("orders-repartition").to("totals");
+        push("shop", new Uuid(1, 1), Described.pushed(builder.build().describe()));
+        builder = new StreamsBuilder();
+        builder.stream("orders").to("orders-repartition");
+        push("shop", new Uuid(1, 2), Described.pushed(builder.build().describe()));
+
+        assertThat(get(groupPath("shop") + "/diff.txt").body())
+                .contains("orders-repartition will no longer be processed")
+                .doesNotContain("left behind", "new output topic");
     }
 }

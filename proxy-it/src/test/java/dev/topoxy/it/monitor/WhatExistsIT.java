@@ -163,6 +163,32 @@ class WhatExistsIT {
     }
 
     @Test
+    void a_deleted_output_of_a_classic_application_is_missing_in_the_lineage_and_the_search() throws Exception {
+        String id = "exists-deleted";
+        cluster.createTopics(1, id + "-in", id + "-out");
+        StreamsApp app =
+                start(id, "classic", builder -> builder.stream(id + "-in").to(id + "-out"));
+        send(id + "-in", 1);
+        ShownApplication shown = new ShownApplication(adminPort, id);
+        awaitAnswer(() -> assertThat(shown.cluster("/lineage").toString()).contains(id + "-out"));
+        assertThat(shown.cluster("/lineage").path("missingTopics")).isEmpty();
+
+        app.close();
+        try (Admin admin = cluster.admin()) {
+            admin.deleteTopics(List.of(id + "-out")).all().get();
+        }
+
+        awaitAnswer(() -> {
+            assertThat(shown.cluster("/lineage").path("missingTopics"))
+                    .extracting(JsonNode::asText)
+                    .containsExactly(id + "-out");
+            assertThat(shown.cluster("/search?query=" + id).findParents("missing"))
+                    .extracting(result -> result.path("name").asText())
+                    .containsExactly(id + "-out");
+        });
+    }
+
+    @Test
     void out_includes_the_topics_that_a_sink_chooses_for_each_record() throws Exception {
         String id = "exists-routed";
         cluster.createTopics(1, id + "-in", id + "-fixed", id + "-chosen");

@@ -50,6 +50,7 @@ public final class MonitorHeapParts {
     public static final HeapPart ASSIGNMENT_DRAFTS = new HeapPart("assignment_drafts", "groups", 4);
 
     public static final HeapPart OTLP_QUEUE = new HeapPart("otlp_queue", "telemetry", 12);
+    public static final HeapPart MISSING_TOPICS = new HeapPart("missing_topics", "telemetry", 10);
     public static final HeapPart ACTIVITY =
             new HeapPart("activity", "telemetry", 25, Loss.OWN_GROUPS, "The activity of some threads is unknown");
     public static final HeapPart LOST_CONNECTIONS = new HeapPart("lost_connections", "activity", 20);

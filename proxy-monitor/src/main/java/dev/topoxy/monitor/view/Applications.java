@@ -4,6 +4,8 @@ import dev.topoxy.filters.coordinator.version.DescriptionSizes;
 import dev.topoxy.filters.coordinator.version.GroupCatalog;
 import dev.topoxy.monitor.judge.diagnosis.Problem.Kind;
 import dev.topoxy.monitor.model.application.Application;
+import dev.topoxy.monitor.model.topic.BrokerTopic;
+import dev.topoxy.monitor.model.topic.MissingTopics;
 import dev.topoxy.monitor.model.topic.TopicDirectory;
 import dev.topoxy.monitor.observe.query.BrokerQueries;
 import dev.topoxy.monitor.observe.query.RequestedTopics;
@@ -19,6 +21,7 @@ import dev.topoxy.monitor.round.Verdict.Status;
 import dev.topoxy.monitor.round.Verdicts;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -61,6 +64,7 @@ public final class Applications implements TopicDirectory.Sources {
     private final Optional<Diagnostician> diagnosis;
     private final Optional<Verdicts> verdicts;
     private final Optional<BrokerQueries> brokers;
+    private final Optional<MissingTopics> missingTopics;
     private final DescriptionSizes sizes;
     private final InstantSource clock;
     private final Runnable stopIfCancelled;
@@ -70,10 +74,12 @@ public final class Applications implements TopicDirectory.Sources {
             LiveMetrics metrics,
             Optional<Diagnostician> diagnosis,
             Optional<BrokerQueries> brokers,
+            Optional<MissingTopics> missingTopics,
             InstantSource clock,
             Runnable stopIfCancelled) {
         this.stopIfCancelled = stopIfCancelled;
         this.brokers = brokers;
+        this.missingTopics = missingTopics;
         this.groups = groups;
         this.metrics = metrics;
         this.diagnosis = diagnosis;
@@ -89,22 +95,36 @@ public final class Applications implements TopicDirectory.Sources {
      */
     public static Applications of(Diagnostician diagnosis, Optional<BrokerQueries> brokers, InstantSource clock) {
         ApplicationSources sources = diagnosis.sources();
-        return new Applications(sources.catalog(), sources.metrics(), Optional.of(diagnosis), brokers, clock, () -> {});
+        return new Applications(
+                sources.catalog(),
+                sources.metrics(),
+                Optional.of(diagnosis),
+                brokers,
+                Optional.empty(),
+                clock,
+                () -> {});
     }
 
     /** Returns a view for a cluster whose monitor is off. */
     public static Applications unmonitored(GroupCatalog groups, InstantSource clock) {
-        return new Applications(groups, LiveMetrics.NONE, Optional.empty(), Optional.empty(), clock, () -> {});
+        return new Applications(
+                groups, LiveMetrics.NONE, Optional.empty(), Optional.empty(), Optional.empty(), clock, () -> {});
+    }
+
+    /** Returns the same view, which also tells which topics the brokers do not have. */
+    public Applications with(MissingTopics missing) {
+        return new Applications(groups, metrics, diagnosis, brokers, Optional.of(missing), clock, stopIfCancelled);
     }
 
     /** Returns a narrower view that only shows the applications whose names match. */
     public Applications restrictedTo(Predicate<String> names) {
-        return new Applications(groups.restrictedTo(names), metrics, diagnosis, brokers, clock, stopIfCancelled);
+        return new Applications(
+                groups.restrictedTo(names), metrics, diagnosis, brokers, missingTopics, clock, stopIfCancelled);
     }
 
     /** Returns the same view for one request, with a check that throws once nobody waits for the response. */
     public Applications cancellable(Runnable check) {
-        return new Applications(groups, metrics, diagnosis, brokers, clock, check);
+        return new Applications(groups, metrics, diagnosis, brokers, missingTopics, clock, check);
     }
 
     /** Throws if the request of this view has been cancelled. Call it before each step that may block. */
@@ -127,6 +147,18 @@ public final class Applications implements TopicDirectory.Sources {
     /** Returns the queries that a user's request may send, or empty while monitoring is off. They are not restricted. */
     public Optional<BrokerQueries> brokers() {
         return brokers;
+    }
+
+    /** Returns those of some topics that the brokers are known not to have, sorted. Blocks for a second at most. */
+    public Set<String> missingAmong(Collection<String> topics) {
+        return missingTopics.<Set<String>>map(known -> known.among(topics)).orElse(Set.of());
+    }
+
+    /** Asks the brokers about a topic, and lets the other views agree with the answer. Blocks. */
+    public Optional<BrokerTopic> askBrokers(String topic) {
+        Optional<BrokerTopic> answer = brokers.map(queries -> BrokerTopic.ask(queries, topic, stopIfCancelled));
+        answer.ifPresent(found -> missingTopics.ifPresent(known -> known.record(topic, found.isMissing())));
+        return answer;
     }
 
     @Override

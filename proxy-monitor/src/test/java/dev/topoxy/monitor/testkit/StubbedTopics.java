@@ -24,6 +24,7 @@ import org.apache.kafka.common.GroupType;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.ClusterAuthorizationException;
 import org.apache.kafka.common.errors.TimeoutException;
+import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 
 /** Brokers whose topics a test sets, and that note each batch of questions. */
 public class StubbedTopics implements FakeQueries, TopicQueries {
@@ -33,6 +34,7 @@ public class StubbedTopics implements FakeQueries, TopicQueries {
 
     public final Map<String, Map<String, String>> configs = new HashMap<>();
     public final Map<String, RequestedTopics> requested = new HashMap<>();
+    public final Set<String> deleted = new HashSet<>();
     public final Set<String> groups = new HashSet<>();
     public final Map<TopicPartition, Long> bytes = new HashMap<>();
 
@@ -173,7 +175,13 @@ public class StubbedTopics implements FakeQueries, TopicQueries {
 
     @Override
     public Answers<String, Integer> partitionCounts(Set<String> topics) {
-        return answer("partitions", topics, any -> partitions);
+        Answers<String, Integer> all = answer("partitions", topics, any -> partitions);
+        Map<String, Integer> counts = new HashMap<>(all.values());
+        Map<String, Throwable> failures = new HashMap<>(all.errors());
+        deleted.stream()
+                .filter(topic -> counts.remove(topic) != null)
+                .forEach(topic -> failures.put(topic, new UnknownTopicOrPartitionException(topic)));
+        return new Answers<>(counts, failures, all.late());
     }
 
     @Override

@@ -35,6 +35,8 @@ public record BrokerTopic(
         Map<String, Commits> withOffsets,
         List<String> gaps) {
 
+    private static final String MISSING = "The topic does not exist.";
+
     /**
      * What a group has committed in the topic.
      *
@@ -45,6 +47,11 @@ public record BrokerTopic(
     /** Returns the result if the brokers are not asked, or do not show the topic. */
     public static BrokerTopic unknown(String reason) {
         return new BrokerTopic(OptionalInt.empty(), List.of(), Map.of(), Map.of(), List.of(reason));
+    }
+
+    /** Returns whether the brokers have said that they do not have the topic. */
+    public boolean isMissing() {
+        return gaps.contains(MISSING);
     }
 
     /** Returns whether the topic has ever had a record. */
@@ -59,7 +66,7 @@ public record BrokerTopic(
         if (count == null) {
             return unknown(
                     counts.errors().get(topic) instanceof UnknownTopicOrPartitionException
-                            ? "The topic does not exist."
+                            ? MISSING
                             : brokers.whyUnavailable().orElse(failure(counts, "the topic", "the topic")));
         }
         Set<TopicPartition> partitions = IntStream.range(0, count)

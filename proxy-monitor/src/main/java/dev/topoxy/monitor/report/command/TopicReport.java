@@ -88,8 +88,7 @@ public final class TopicReport {
             return BrokerTopic.unknown("Kafka allows no topic with this name.");
         }
         return applications
-                .brokers()
-                .map(brokers -> BrokerTopic.ask(brokers, topic, applications::stopIfCancelled))
+                .askBrokers(topic)
                 .orElseGet(() -> BrokerTopic.unknown(
                         "Monitoring is off, so Topoxy only knows topologies. Set monitor.applications to true."));
     }
@@ -108,6 +107,11 @@ public final class TopicReport {
     /** Returns the number of partitions, if the brokers show the topic. */
     public OptionalInt partitions() {
         return atBrokers.partitions();
+    }
+
+    /** Returns whether the brokers have said that they do not have the topic. */
+    public boolean isMissing() {
+        return atBrokers.isMissing();
     }
 
     /** Returns the number of descriptions that could not be read. */
