@@ -365,6 +365,8 @@ public final class Monitor implements AutoCloseable {
         signsOfLife.close();
         observations.close();
         diagnoses.closeAndWait(diagnostician::close, CLOSE_TIMEOUT);
+        // The store outlives a monitor that is turned off.
+        coordinator.builtInStore().ifPresent(store -> store.keepWhileRunning(DiscoveredGroups.NONE::presence));
         discovery.ifPresent(Discovery::close);
         stopFleetExchange();
         telemetry.ifPresent(TelemetryPipeline::close);

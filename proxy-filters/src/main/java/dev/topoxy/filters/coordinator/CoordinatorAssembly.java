@@ -54,7 +54,7 @@ public final class CoordinatorAssembly {
     private final StreamsRepairs repairs = new StreamsRepairs();
     private final Feature classicMembers = new ClassicMemberTraffic(this::classicMemberSeen);
 
-    private Optional<CoordinatorSettings> settings = Optional.empty();
+    private volatile Optional<CoordinatorSettings> settings = Optional.empty();
     private volatile Optional<TopologyDescriptionFilters> descriptions = Optional.empty();
     private Feature connectionObstacles = Feature.NONE;
     private Feature joinObstacles = Feature.NONE;

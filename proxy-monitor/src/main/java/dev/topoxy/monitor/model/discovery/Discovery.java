@@ -195,9 +195,6 @@ public final class Discovery implements DiscoveredGroups, AutoCloseable {
      */
     @Override
     public GroupPresence presence(String groupId) {
-        if (queue.isClosed()) {
-            return GroupPresence.NOT_SEEN;
-        }
         if (scan.hasMembers(groupId)) {
             return GroupPresence.RUNNING;
         }
