@@ -58,13 +58,13 @@ class UnmonitoredApplicationsTest {
     }
 
     @Test
-    void only_heartbeats_are_observed_and_the_heap_of_the_monitor_stays_empty() {
+    void only_joins_and_heartbeats_are_observed_and_the_heap_of_the_monitor_stays_empty() {
         join(model);
         time.advance(Duration.ofSeconds(30));
 
         assertThat(model.observers(new ScriptedConnection(broker, model)))
                 .extracting(Observer::apiKey)
-                .containsExactly(ApiKeys.STREAMS_GROUP_HEARTBEAT);
+                .containsExactly(ApiKeys.STREAMS_GROUP_HEARTBEAT, ApiKeys.JOIN_GROUP, ApiKeys.HEARTBEAT);
         assertThat(monitorShare.used()).isZero();
         assertThat(applications().list())
                 .extracting(Verdict::name, Verdict::status)
