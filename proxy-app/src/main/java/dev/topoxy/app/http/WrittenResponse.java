@@ -71,6 +71,10 @@ record WrittenResponse(int status, String type, ByteBuffer body, Optional<String
         try {
             body.write(out);
         } catch (IOException e) {
+            // Jackson wraps what the stream throws in the middle of a value.
+            if (e.getCause() instanceof HttpException refusal) {
+                throw refusal;
+            }
             throw new UncheckedIOException(e);
         }
         return out.toByteArray();
