@@ -173,14 +173,31 @@ function TopicDetails({shape, drawing, notes, app, cluster}) {
     </${Panel}>`;
 }
 
-function StoreDetails({shape, drawing, notes}) {
+/** Returns the changelog of a store as a link. A store may have none, which its topology description does not show. */
+function useChangelog(cluster, app, topic) {
+  const {data, error} = useJson(`clusters/${encode(cluster)}/topics/${encode(topic)}`);
+  if (data === undefined && error === undefined) {
+    return undefined;
+  }
+  const use = data?.uses.find(({application, role}) => application === app.application && role === 'changelog');
+  return use === undefined ? 'none known' : html`
+    <a class="link" href=${href({cluster, view: 'lineage', params: {node: 't:' + topic}})}><${Name} of=${topic} length=${300} /></a>${
+      data.partitions === undefined && use.source !== 'observed' && ', if the store has one'}`;
+}
+
+function StoreDetails({shape, drawing, notes, app, cluster}) {
+  const topic = `${app.application}-${shape.name}-changelog`;
+  const changelog = useChangelog(cluster, app, topic);
   const restoring = notes.tasks({id: shape.frame}).filter(({state}) => state === 'restoring' || state === 'stuck');
   return html`
     <${Panel} title=${shape.label} fullName=${shape.name} kind="State store">
+      <${Problems} problems=${app.problems.filter(problem => problem.topic === topic)} />
       ${restoring.length > 0 && html`
         <p class="reason info">It is restored from its changelog topic by ${listing(restoring.map(({task}) => task))}.</p>`}
-      <${Facts} of=${{'Used by': neighbors(drawing, shape.id).stores.map(node => html`<${NodeLink}
-          node=${node} />`)}} />
+      <${Facts} of=${{
+        'Used by': neighbors(drawing, shape.id).stores.map(node => html`<${NodeLink} node=${node} />`),
+        Changelog: changelog,
+      }} />
       <div class="actions"><${CopyName} key=${shape.id} name=${shape.name} /></div>
     </${Panel}>`;
 }

@@ -59,6 +59,7 @@ function useResults(cluster, query) {
 /** Finds applications, topics and stores, by mouse or with the keyboard. */
 export function Search({cluster, open, onOpen}) {
   const input = useRef();
+  const focusedBefore = useRef();
   const [text, setText] = useState('');
   // Arrow keys and Enter may come before the results do.
   const [moves, setMoves] = useState(0);
@@ -104,12 +105,15 @@ export function Search({cluster, open, onOpen}) {
   function choose(result) {
     navigate(target(cluster, result));
     close();
+    document.getElementById('main').focus({preventScroll: true});
   }
 
   function keyDown(event) {
     if (event.key === 'Escape') {
       event.stopPropagation();
       close();
+      // After a click into the field, no element had the focus.
+      (focusedBefore.current?.isConnected ? focusedBefore.current : document.getElementById('main')).focus({preventScroll: true});
     } else if (event.key === 'ArrowDown' || event.key === 'ArrowUp') {
       event.preventDefault();
       setMoves(before => before + (event.key === 'ArrowDown' ? 1 : -1));
@@ -127,7 +131,11 @@ export function Search({cluster, open, onOpen}) {
             aria-label="Search applications, topics and stores" aria-expanded=${String(listed)}
             aria-controls=${listed ? 'search-results' : undefined}
             aria-activedescendant=${listed ? 'search-result-' + selected : undefined} value=${text}
-            onInput=${event => type(event.target.value)} onKeyDown=${keyDown} onFocus=${() => setFocused(true)}
+            onInput=${event => type(event.target.value)} onKeyDown=${keyDown}
+            onFocus=${event => {
+              focusedBefore.current = event.relatedTarget;
+              setFocused(true);
+            }}
             onBlur=${() => {
               setFocused(false);
               setEntered(false);

@@ -1,7 +1,8 @@
-import {html, useState} from '../lib/preact.js';
+import {html, useLayoutEffect, useRef, useState} from '../lib/preact.js';
 import {moment} from '../lib/format.js';
 import {useJson} from '../lib/live.js';
 import {encode} from '../lib/names.js';
+import {reveal} from '../lib/place.js';
 import {href} from '../lib/router.js';
 import {useKept} from '../lib/ticks.js';
 import {GrowthPlan} from './growth-plan.js';
@@ -18,6 +19,9 @@ const SOURCES = {described: 'In its topology', observed: 'Seen in its requests o
 
 /** Kafka's limit for the number of partitions. */
 const MAX_PARTITIONS = 2 ** 31 - 1;
+
+/** The height of the answer to a deletion that a check brings into view. */
+const ANSWER_PX = 160;
 
 const TONES = {fine: '', unknown: 'warning'};
 
@@ -36,15 +40,14 @@ function Uses({users: {uses, hasUnknownWriter}, cluster, now}) {
         <li>
           <a class="link" href=${href({cluster, application})}><${Name} of=${application} length=${60} /></a>
           <span>${words(role)}</span>
-          <small>${evidence(role, source)}${lastSeen === undefined ? '' : ', last seen ' + moment(lastSeen, now)}</small>
+          <small>${evidence(role, source)}${lastSeen === undefined ? '' : '. Last seen: ' + moment(lastSeen, now)}</small>
         </li>`)}
     </ul>
     ${hasUnknownWriter && html`<p class="reason warning">A producer that Topoxy does not know has written the topic.</p>`}
     ${!hasUnknownWriter && uses.length === 0 && html`<p class="reason">Topoxy can show no user. See what may be missing.</p>`}`;
 }
 
-function Deletion({path}) {
-  const source = useJson(path + '?ifDeleted=true');
+function DeletionAnswer({source}) {
   const change = source.data?.change;
   if (source.error?.status === 400) {
     return html`<p class="reason warning" role="alert"><${Sentence} text=${source.error.message} /></p>`;
@@ -57,6 +60,13 @@ function Deletion({path}) {
     ${change.impacts.map(({application, outcome, reason}) => html`
       <p class="reason ${TONES[outcome] ?? 'critical'}"><b><${Name} of=${application} length=${60} />: ${words(outcome)}.</b>
         ${' '}<${Sentence} text=${reason} /></p>`)}`;
+}
+
+function Deletion({path}) {
+  const root = useRef();
+  const source = useJson(path + '?ifDeleted=true');
+  useLayoutEffect(() => reveal(root.current, ANSWER_PX), [source.data === undefined, source.error === undefined]);
+  return html`<div ref=${root}><${DeletionAnswer} source=${source} /></div>`;
 }
 
 /** The form for a change, and its answer. If the user has checked an increase in this tab, it continues with that. */

@@ -32,7 +32,7 @@ function Figure({name, value, format = String, estimate, tone, children}) {
 function StreamsFigures({app}) {
   const {running, total} = app.tasks ?? {};
   return html`
-    <${Figure} name="Tasks running" value=${running ?? total}>
+    <${Figure} name="Tasks running" value=${running ?? total ?? (app.stopped ? 'none' : undefined)}>
       ${running !== undefined && running !== total && html` <small>of ${total}</small>`}
     </${Figure}>
     <${Figure} name="Version" value=${app.version?.number}>

@@ -123,7 +123,7 @@ function Instance({name, threads, cluster, app, states, selected}) {
               of=${member.memberState} /></td>
           ${app.noMetrics === undefined && html`
             <td><${Busy} ratio=${member.busy} /></td>
-            <td class="number">${member.recordsPerSecond !== undefined && amount(member.recordsPerSecond)}</td>`}
+            <td class="number rate">${member.recordsPerSecond !== undefined && amount(member.recordsPerSecond)}</td>`}
           <${Tasks} cluster=${cluster} app=${app} ids=${member.active} kind="active" states=${states} />
           <${Tasks} cluster=${cluster} app=${app} ids=${member.standby ?? []} kind="standby" states=${states} />
           <${Tasks} cluster=${cluster} app=${app} ids=${member.warmup ?? []} kind="warmup" states=${states} />
@@ -189,7 +189,10 @@ function Consumers({instances, selected}) {
     </section>`;
 }
 
-function longest({interruptions}, now) {
+function longest({interruptions, followsUnseenRemoval}, now) {
+  if (followsUnseenRemoval) {
+    return undefined;
+  }
   const times = interruptions.map(({from, to}) => {
     const end = to === undefined ? now : Date.parse(to);
     return {ms: end - Date.parse(from), open: to === undefined};
@@ -224,7 +227,7 @@ function Rebalances({rebalances, now, kind}) {
                 <td class="number" data-label=${moved}>${rebalance.tasksMoved}</td>
                 <td class="number ${interruption?.open ? 'text-warning' : ''}" data-label="Longest interruption">
                   ${interruption !== undefined ? duration(interruption.ms) + (interruption.open ? ' so far' : '')
-                    : ['left', 'timed_out'].includes(rebalance.cause) ? 'unknown' : 'none seen'}
+                    : rebalance.followsUnseenRemoval || ['left', 'timed_out'].includes(rebalance.cause) ? 'unknown' : 'none seen'}
                 </td>
               </tr>`;
           })}

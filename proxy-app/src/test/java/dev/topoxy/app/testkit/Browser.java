@@ -168,6 +168,11 @@ public final class Browser implements AutoCloseable {
         call("Page.addScriptToEvaluateOnNewDocument", Map.of("source", script));
     }
 
+    /** Lets all requests fail whose URL matches one of the patterns, in which {@code *} stands for any text. */
+    public void block(String... patterns) {
+        call("Network.setBlockedURLs", Map.of("urls", List.of(patterns)));
+    }
+
     public void open(String url) {
         call("Page.navigate", Map.of("url", url));
     }

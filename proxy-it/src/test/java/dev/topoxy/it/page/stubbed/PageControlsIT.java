@@ -87,6 +87,54 @@ class PageControlsIT extends StubbedPage {
     }
 
     @Test
+    void escape_in_the_search_returns_the_focus_to_where_it_was() {
+        open("main", ".application-table");
+        browser.evaluate("document.querySelector('.application-table a').focus()");
+
+        browser.press("/");
+        await(".search input:focus");
+        browser.press("Escape");
+
+        await(".application-table a:focus");
+    }
+
+    @Test
+    void the_details_of_a_store_link_its_changelog() {
+        open(SHOP + "/topology?node=s:sums", ".details");
+        awaitText(".details .facts a", "shop-sums-changelog");
+
+        browser.click(".details .facts a");
+
+        awaitAddress("lineage?node=t:shop-sums-changelog");
+    }
+
+    @Test
+    void on_a_phone_the_answer_to_a_check_comes_into_view() throws IOException {
+        browser.emulateScreen(390, 700, false);
+        open("main/lineage?node=t:invoices", ".topic-change");
+
+        for (String change : List.of("deletion", "increase")) {
+            browser.click("[aria-label=\"Check the " + change + "\"]");
+            await(change.equals("deletion") ? ".topic-result" : ".growth-answer");
+            Awaitility.await(change).until(() -> isUncovered(".topic-result"));
+            picture(change + "-phone");
+        }
+    }
+
+    @Test
+    void a_tab_that_was_first_opened_while_the_proxy_was_down_appears_when_it_is_back() {
+        open(SHOP, ".figures");
+        browser.block("*/views/members.js");
+        browser.evaluate("proxy.holds = () => true; location.hash = '#/" + SHOP + "/members'");
+        awaitText(".message", "incomplete");
+
+        browser.block();
+        browser.evaluate("proxy.holds = () => false; proxy.pass(2); 0");
+
+        Awaitility.await().ignoreExceptions().until(() -> text("main").contains("rebalances"));
+    }
+
+    @Test
     void an_arrow_key_counts_before_the_results_have_arrived() throws Exception {
         deployReaders(2);
         open("main", ".application-table");

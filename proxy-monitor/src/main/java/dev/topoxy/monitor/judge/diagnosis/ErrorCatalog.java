@@ -265,7 +265,7 @@ public final class ErrorCatalog {
                 DiagnosisTimeouts.OUTAGE,
                 OPEN_TRANSACTION,
                 "An open transaction holds the offset of {partition}",
-                "It ends after its producer's `transaction.timeout.ms`. If it outlasts that, it hangs. The command lists those that have hung for 15 minutes.");
+                "It ends after its producer's `transaction.timeout.ms`. If it outlasts that, it hangs. `kafka-transactions.sh find-hanging` lists those that have hung for 15 minutes.");
         lasting(
                 "OUT_OF_ORDER_SEQUENCE_NUMBER UNKNOWN_PRODUCER_ID",
                 DiagnosisTimeouts.OUTAGE,
