@@ -183,7 +183,8 @@ public record ApplicationDetails(
             List<String> instances,
             String text,
             int tasksMoved,
-            List<Pause> interruptions) {
+            List<Pause> interruptions,
+            boolean followsUnseenRemoval) {
 
         static RebalanceEntry of(Application application, Rebalance rebalance) {
             List<Pause> pauses = rebalance.interruptions().stream()
@@ -199,7 +200,8 @@ public record ApplicationDetails(
                     rebalance.instances(),
                     application.describe(rebalance),
                     rebalance.tasksMoved(),
-                    pauses);
+                    pauses,
+                    rebalance.followsUnseenRemoval());
         }
     }
 

@@ -131,6 +131,7 @@ public record ApplicationSummary(
      *
      * @param effect whether this problem is a consequence of the application's most important problem, which is listed
      *     first
+     * @param beganEarlier whether Topoxy did not see the problem begin, so that it is older than {@code since}
      * @param ifIntended lines that the user can add to the configuration to declare this problem normal
      */
     public record Finding(
@@ -143,6 +144,7 @@ public record ApplicationSummary(
             @JsonInclude(Include.NON_EMPTY) @Nullable String nextStep,
             @JsonInclude(Include.NON_EMPTY) @Nullable String caution,
             Instant since,
+            @JsonInclude(Include.NON_DEFAULT) boolean beganEarlier,
             @Nullable String topic,
             @Nullable Integer partition,
             @Nullable Long offset,
@@ -170,6 +172,7 @@ public record ApplicationSummary(
                     problem.nextStep(),
                     problem.caution(),
                     problem.since(),
+                    problem.mayHaveBegunAt().isPresent(),
                     problem.topic().orElse(null),
                     Numbers.boxed(problem.partition()),
                     problem.offset().isPresent() ? problem.offset().getAsLong() : null,

@@ -151,8 +151,14 @@ final class Explanation {
             }
             lines.paragraph(
                     INDENT,
-                    "Since %s (%s). %s"
-                            .formatted(time(problem.since()), between(problem.since(), timeline.to()), problem.text()));
+                    problem.beganEarlier()
+                            ? "Since %s or earlier: Topoxy did not see it begin. %s"
+                                    .formatted(time(problem.since()), problem.text())
+                            : "Since %s (%s). %s"
+                                    .formatted(
+                                            time(problem.since()),
+                                            between(problem.since(), timeline.to()),
+                                            problem.text()));
             if (!problem.affects().isEmpty()) {
                 lines.paragraph(INDENT, "Delays " + String.join(", ", problem.affects()) + ".");
             }
@@ -196,7 +202,9 @@ final class Explanation {
             lines.add("Ignored: " + problem.title());
             lines.caution(INDENT, problem.caution());
             lines.paragraph(
-                    INDENT, "Since %s. The configuration declares this normal.".formatted(time(problem.since())));
+                    INDENT,
+                    "Since %s%s. The configuration declares this normal."
+                            .formatted(time(problem.since()), problem.beganEarlier() ? " or earlier" : ""));
         }
     }
 

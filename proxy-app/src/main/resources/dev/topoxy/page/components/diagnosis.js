@@ -12,7 +12,10 @@ const LINKS = {
 };
 
 /** The title of a stop already has its age. */
-function Since({problem: {kind, since}, now}) {
+function Since({problem: {kind, since, beganEarlier}, now}) {
+  if (beganEarlier) {
+    return html`<span class="since number" title="Topoxy did not see it begin">since ${clock(since)} or earlier</span>`;
+  }
   return html`<span class="since number">since ${clock(since)}${kind !== 'stopped' && ` · ${age(now - Date.parse(since))}`}</span>`;
 }
 

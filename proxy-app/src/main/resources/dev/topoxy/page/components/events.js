@@ -7,7 +7,12 @@ import {Icon, Mark} from './icons.js';
 import {Sentence} from './text.js';
 
 const ICONS = {joined: 'plus', left: 'minus', timed_out: 'close', rebalance: 'swap', error: 'bolt',
-  reset: 'swap', repeat: 'swap', version: 'application'};
+  reset: 'swap', repeat: 'swap', version: 'application', downtime: 'minus'};
+
+/** Returns the type of an event. The API lists a time in which Topoxy saw nothing among the errors. */
+export function typeOf({type, kind}) {
+  return kind === 'NOT_OBSERVED' ? 'downtime' : type;
+}
 
 /** Loads the last minutes of the timeline of an application, and keeps them up to date. */
 export function useTimeline(cluster, application, minutes) {
@@ -60,7 +65,8 @@ function Course({event}) {
 }
 
 function Event({event, brief, onPoint}) {
-  const {type, severity, state, count} = event;
+  const {severity, state, count} = event;
+  const type = typeOf(event);
   return html`
     <li class="${type} ${severity} ${state ?? ''} ${event.effect ? 'effect' : ''}"
         onPointerEnter=${() => onPoint(event)} onPointerLeave=${() => onPoint(undefined)}>

@@ -101,7 +101,7 @@ function Problem({cluster, app, alike, now}) {
           <span class="chip">Version ${app.version.number} since ${clock(app.version.storedAt)}</span>`}
       </div>
       <${Trend} app=${app} width=${150} height=${38} />
-      <span class="since number">${first.since && age(now - Date.parse(first.since))}</span>
+      <span class="since number">${first.since && age(now - Date.parse(first.since)) + (first.beganEarlier ? '+' : '')}</span>
       <${Icon} name="chevronRight" />
     </li>`;
 }

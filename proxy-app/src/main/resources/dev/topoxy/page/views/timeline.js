@@ -1,7 +1,7 @@
 import {html, useState} from '../lib/preact.js';
 import {day} from '../lib/format.js';
 import {setParams} from '../lib/router.js';
-import {Events, useTimeline} from '../components/events.js';
+import {Events, typeOf, useTimeline} from '../components/events.js';
 import {LagChart} from '../components/lag-chart.js';
 import {Main} from '../components/main.js';
 import {NotLoaded} from '../components/messages.js';
@@ -16,7 +16,8 @@ const FILTERS = new Map([
 ]);
 
 function Filters({events, current}) {
-  const counts = [...FILTERS].map(([name, {label, types}]) => [name, label, events.filter(({type}) => types.includes(type)).length]);
+  const counts = [...FILTERS].map(([name, {label, types}]) => [name, label,
+    events.map(typeOf).filter(type => types.includes(type)).length]);
   return html`
     <div class="filters" role="group" aria-label="Kind of events">
       ${[[undefined, 'All', events.length], ...counts.filter(([name, , count]) => count > 0 || name === current)]
@@ -42,7 +43,7 @@ export function Timeline({cluster, app, params}) {
   const source = useTimeline(cluster, app.application, hours * 60);
   const [pointed, setPointed] = useState();
   const timeline = source.data;
-  const events = timeline?.events.filter(({type}) => FILTERS.get(show)?.types.includes(type) ?? true).reverse();
+  const events = timeline?.events.filter(event => FILTERS.get(show)?.types.includes(typeOf(event)) ?? true).reverse();
   return html`
     <${Main} class="page chronicle">
       <section class="card panel">

@@ -17,6 +17,8 @@ import java.util.stream.Stream;
  * @param instances names of the application instances of these members
  * @param interruptions interruptions of tasks, or of the partitions of plain consumers
  * @param trigger why these members joined, left or asked for the rebalance
+ * @param followsUnseenRemoval whether members have returned whose removal no proxy has seen, as after a restart of the
+ *     proxy. Their tasks have then stood still for an unknown time, which the interruptions do not include.
  */
 public record Rebalance(
         int number,
@@ -25,12 +27,25 @@ public record Rebalance(
         List<String> members,
         List<String> instances,
         List<Interruption> interruptions,
-        RebalanceTrigger trigger) {
+        RebalanceTrigger trigger,
+        boolean followsUnseenRemoval) {
 
     public Rebalance {
         members = List.copyOf(members);
         instances = List.copyOf(instances);
         interruptions = List.copyOf(interruptions);
+    }
+
+    /** Creates a rebalance whose interruptions were seen from their start. */
+    public Rebalance(
+            int number,
+            Instant time,
+            Cause cause,
+            List<String> members,
+            List<String> instances,
+            List<Interruption> interruptions,
+            RebalanceTrigger trigger) {
+        this(number, time, cause, members, instances, interruptions, trigger, false);
     }
 
     /** Creates a rebalance whose trigger is unknown. */
@@ -84,15 +99,20 @@ public record Rebalance(
     }
 
     Rebalance withInstances(List<String> names) {
-        return new Rebalance(number, time, cause, members, names, interruptions, trigger);
+        return new Rebalance(number, time, cause, members, names, interruptions, trigger, followsUnseenRemoval);
     }
 
     public Rebalance withNumber(int other) {
-        return new Rebalance(other, time, cause, members, instances, interruptions, trigger);
+        return new Rebalance(other, time, cause, members, instances, interruptions, trigger, followsUnseenRemoval);
     }
 
     public Rebalance withTrigger(RebalanceTrigger other) {
-        return new Rebalance(number, time, cause, members, instances, interruptions, other);
+        return new Rebalance(number, time, cause, members, instances, interruptions, other, followsUnseenRemoval);
+    }
+
+    /** Returns this rebalance, given that another proxy has seen the removal of its members. */
+    public Rebalance afterSeenRemoval() {
+        return new Rebalance(number, time, cause, members, instances, interruptions, trigger, false);
     }
 
     /** Returns this rebalance merged with the later observations of another proxy. */
@@ -104,7 +124,8 @@ public record Rebalance(
                 union(members, other.members),
                 union(instances, other.instances),
                 union(interruptions, other.interruptions),
-                trigger == RebalanceTrigger.UNKNOWN ? other.trigger : trigger);
+                trigger == RebalanceTrigger.UNKNOWN ? other.trigger : trigger,
+                followsUnseenRemoval || other.followsUnseenRemoval);
     }
 
     private static <T> List<T> union(List<T> one, List<T> other) {

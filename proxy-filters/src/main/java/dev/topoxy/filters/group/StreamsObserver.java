@@ -28,6 +28,7 @@ public final class StreamsObserver
         implements MessageObserver<StreamsGroupHeartbeatRequestData, StreamsGroupHeartbeatResponseData> {
     private final ConnectionId connection;
     private final Consumer<MemberEvent> listener;
+    private final ReturnDetector returns = new ReturnDetector();
 
     public StreamsObserver(ConnectionId connection, Consumer<MemberEvent> listener) {
         this.connection = connection;
@@ -47,7 +48,9 @@ public final class StreamsObserver
         Origin origin =
                 new Origin(request.groupId(), request.memberId(), Protocol.STREAMS, connection, Client.of(client));
         if (response.errorCode() != Errors.NONE.code()) {
-            listener.accept(new MemberEvent.Rejected(origin, Errors.forCode(response.errorCode())));
+            var rejection = new MemberEvent.Rejected(origin, Errors.forCode(response.errorCode()));
+            returns.rejected(rejection, request.memberEpoch());
+            listener.accept(rejection);
         } else if (request.memberEpoch() < 0) {
             listener.accept(new MemberEvent.Left(origin, RebalanceTrigger.ofLeave(request.memberEpoch())));
         } else {
@@ -61,10 +64,10 @@ public final class StreamsObserver
         }
     }
 
-    private static MemberEvent.Join join(StreamsGroupHeartbeatRequestData request) {
+    private MemberEvent.Join join(StreamsGroupHeartbeatRequestData request) {
         return new MemberEvent.Join(
                 GroupKind.STREAMS,
-                RebalanceTrigger.STARTED,
+                returns.joined(request.memberId()),
                 profile(request),
                 Optional.ofNullable(request.topology())
                         .map(topology -> topology.subtopologies().stream()

@@ -28,6 +28,7 @@ import dev.topoxy.monitor.observe.traffic.Failure;
 import dev.topoxy.monitor.observe.traffic.Operation;
 import dev.topoxy.monitor.observe.traffic.RejectedClient;
 import dev.topoxy.monitor.share.checkpoint.Checkpoints;
+import dev.topoxy.monitor.share.checkpoint.Downtime;
 import dev.topoxy.monitor.share.fleet.Fleet;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -232,14 +233,14 @@ public final class ApplicationSnapshots {
      *
      * @param wasDeleted whether the last diagnosis found the group deleted. Its former members are then ignored.
      */
-    Snapshot advance(String name, boolean wasDeleted) {
+    Snapshot advance(String name, boolean wasDeleted, Optional<Downtime> downtime) {
         Membership membership = fleet.membership(name);
         OffsetSources seen = offsets.sources(name);
         traffic.learnMembers(name, membership);
         boolean hasReaders = !membership.members().isEmpty()
                 || waits.readers(name).readers().stream().anyMatch(ChangelogReader::isOpen)
                 || sources.discovered().find(name).isPresent();
-        Application application = take(name, membership, wasDeleted && !hasReaders, seen);
+        Application application = take(name, membership, wasDeleted && !hasReaders, seen, downtime);
         siblings.record(application);
         return new Snapshot(
                 application,
@@ -267,11 +268,13 @@ public final class ApplicationSnapshots {
      * Takes a snapshot. The states of the partitions and then the activities of the threads are computed last, because
      * they depend on the other data.
      */
-    private Application take(String name, Membership membership, boolean isDeleted, OffsetSources seen) {
+    private Application take(
+            String name, Membership membership, boolean isDeleted, OffsetSources seen, Optional<Downtime> downtime) {
         ApplicationSources from = sources;
         Optional<DiscoveredGroup> discovered = from.discovered().find(name);
         Application.Builder builder = Application.builder(name, clock.instant().truncatedTo(ChronoUnit.SECONDS))
                 .observed(fleet.observed(name))
+                .downtime(downtime)
                 .membership(
                         discovered.map(DiscoveredGroup::membership).orElse(isDeleted ? Membership.NONE : membership))
                 .history(() -> lags.lastHour(name, from.metrics().history(name)))

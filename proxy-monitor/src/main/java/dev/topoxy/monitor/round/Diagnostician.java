@@ -101,6 +101,7 @@ public final class Diagnostician {
         problems.subscribe(timelines::record);
         problems.keepIn(checkpoints, runner.clock());
         offsets.keepIn(checkpoints);
+        risks.ifPresent(checks -> checks.keepIn(checkpoints));
     }
 
     /** Says what the current sources cannot show, without waiting for the next diagnosis. */
@@ -225,8 +226,8 @@ public final class Diagnostician {
     /** Updates the problems and the timeline of an application, and publishes the result of its diagnosis. */
     private Verdict diagnose(String name, TopicDirectory directory, Lineage lineage) {
         Optional<GroupLifecycle> before = Optional.ofNullable(verdicts.lives().get(name));
-        ApplicationSnapshots.Snapshot snapshot =
-                snapshots.advance(name, before.filter(GroupLifecycle::isDeleted).isPresent());
+        ApplicationSnapshots.Snapshot snapshot = snapshots.advance(
+                name, before.filter(GroupLifecycle::isDeleted).isPresent(), checkpoints.downtime(name));
         Application application = snapshot.application();
         ApplicationTopics topics = directory.of(application);
         Optional<String> whyMembersUnknown = snapshots.whyMembersUnknown(name);
@@ -389,7 +390,9 @@ public final class Diagnostician {
         timelines.close(
                 fleet.groups().groupIds(),
                 name -> timelines.recordLast(
-                        snapshots.advance(name, verdicts.isDeleted(name)).application(),
+                        snapshots
+                                .advance(name, verdicts.isDeleted(name), checkpoints.downtime(name))
+                                .application(),
                         problems.open(name),
                         snapshots.sources().catalog()));
     }

@@ -46,6 +46,7 @@ final class Replay {
     private final Expectations expectations;
     private final ExportCheck exports;
     private final RestartCheck restarts;
+    private final DowntimeLaws downtimes;
     private final Journal journal;
     private final Consumer<Shown> onlooker;
     private final Optional<Neighbour> neighbour;
@@ -76,6 +77,7 @@ final class Replay {
         expectations = new Expectations(tape, laws, sight, this::add);
         exports = new ExportCheck(recording, plan, sight, this::add);
         restarts = new RestartCheck(recording, plan, sight, this::add);
+        downtimes = new DowntimeLaws(recording, plan, runs, this::add);
         journal = new Journal(recording, plan);
     }
 
@@ -257,6 +259,7 @@ final class Replay {
         all.forEach(timelines::note);
         all.forEach(expectations::check);
         all.forEach(restarts::check);
+        all.forEach(downtimes::check);
         exports.check(now(), all);
     }
 

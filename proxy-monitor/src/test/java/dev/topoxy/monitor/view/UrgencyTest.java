@@ -21,6 +21,7 @@ class UrgencyTest {
                 plain.brief(),
                 plain.cause(),
                 plain.since(),
+                Optional.empty(),
                 plain.location(),
                 Optional.empty(),
                 List.of(delayed),

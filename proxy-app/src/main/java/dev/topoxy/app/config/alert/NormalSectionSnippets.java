@@ -55,7 +55,7 @@ public final class NormalSectionSnippets {
     public static Optional<String> of(
             String cluster, Application application, Problem problem, Optional<Duration> retention) {
         Problem.Kind kind = problem.kind();
-        Duration lasted = Duration.between(problem.since(), application.time());
+        Duration lasted = Duration.between(problem.estimatedStart(), application.time());
         Duration waited =
                 Collections.max(List.of(lasted, application.offsets().age().orElse(Duration.ZERO)));
         Optional<String> setting = MAY_BE_INTENDED.contains(kind) ? Optional.of(ignore(kind)) : Optional.empty();

@@ -287,6 +287,16 @@ final class ApplicationAssessment {
         return sawEnd ? lastSignOfLife() : Optional.empty();
     }
 
+    /**
+     * Returns whether {@link #goneSince} is an observation of the application's end. A sign of life from before the start
+     * of this proxy only is one if the last instance is known too. Otherwise, the application may have run much longer.
+     */
+    boolean sawLastSignOfLife(Instant proxyStart) {
+        return lastSignOfLife()
+                .filter(time -> lastInstance().isPresent() || time.isAfter(proxyStart))
+                .isPresent();
+    }
+
     /** Returns whether the application's connections were seen to close at about the time when its heartbeats ended. */
     private boolean hasDisconnected() {
         return application.activity().connected().filter(Connected::sawClose).isPresent() && !hasOutlivedMembers();

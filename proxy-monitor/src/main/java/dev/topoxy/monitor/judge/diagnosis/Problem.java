@@ -23,6 +23,8 @@ import java.util.stream.Stream;
  * @param brief the most important of those sentences; empty if an earlier release has saved the problem
  * @param cause the sentences about the cause, for problems whose cause can drop out of sight while they last
  * @param since time when the problem began, or when Topoxy last showed the application without it
+ * @param mayHaveBegunAt present if Topoxy did not see the problem begin, so that it is older than {@code since} by an
+ *     unknown time. It is an estimate from the age of the waiting records, which decides about alerts, but is never shown.
  * @param command shell command that shows or fixes the problem
  * @param affects other applications that get their records later because of this problem
  * @param mentions names in the texts that may belong to other applications
@@ -36,6 +38,7 @@ public record Problem(
         Optional<Brief> brief,
         Optional<ProblemCause> cause,
         Instant since,
+        Optional<Instant> mayHaveBegunAt,
         Location location,
         Optional<String> command,
         List<String> affects,
@@ -257,6 +260,7 @@ public record Problem(
                 Optional.of(text.brief()),
                 Optional.empty(),
                 since,
+                Optional.empty(),
                 Location.UNKNOWN,
                 Optional.empty(),
                 List.of(),
@@ -332,7 +336,19 @@ public record Problem(
 
     private Problem at(Location place) {
         return new Problem(
-                kind, subject, title, laterTitle, text, brief, cause, since, place, command, affects, mentions);
+                kind,
+                subject,
+                title,
+                laterTitle,
+                text,
+                brief,
+                cause,
+                since,
+                mayHaveBegunAt,
+                place,
+                command,
+                affects,
+                mentions);
     }
 
     /**
@@ -350,7 +366,19 @@ public record Problem(
 
     private Problem offering(Optional<String> checked) {
         return new Problem(
-                kind, subject, title, laterTitle, text, brief, cause, since, location, checked, affects, mentions);
+                kind,
+                subject,
+                title,
+                laterTitle,
+                text,
+                brief,
+                cause,
+                since,
+                mayHaveBegunAt,
+                location,
+                checked,
+                affects,
+                mentions);
     }
 
     /**
@@ -373,6 +401,7 @@ public record Problem(
                 Optional.of(rest.brief()),
                 cause,
                 since,
+                mayHaveBegunAt,
                 location,
                 Optional.empty(),
                 affects,
@@ -390,6 +419,7 @@ public record Problem(
                 brief.map(own -> own.plus(more.brief())),
                 cause,
                 since,
+                mayHaveBegunAt,
                 location,
                 command,
                 affects,
@@ -444,6 +474,7 @@ public record Problem(
                 Optional.of(other.brief()),
                 reason,
                 since,
+                mayHaveBegunAt,
                 location,
                 command,
                 affects,
@@ -461,6 +492,7 @@ public record Problem(
                 brief,
                 cause,
                 since,
+                mayHaveBegunAt,
                 location,
                 command,
                 affects,
@@ -484,6 +516,7 @@ public record Problem(
                         brief,
                         cause,
                         since,
+                        mayHaveBegunAt,
                         location,
                         command,
                         affects,
@@ -491,14 +524,56 @@ public record Problem(
                 .adding(FindingText.of("Topoxy last confirmed this " + HumanReadable.duration(time) + " ago."));
     }
 
+    /** Returns the start of this problem, or an estimate of it if Topoxy did not see the problem begin. */
+    public Instant estimatedStart() {
+        return mayHaveBegunAt.orElse(since);
+    }
+
     Problem startingAt(Instant start) {
+        return starting(start, Optional.empty());
+    }
+
+    Problem startingLike(Problem other) {
+        return starting(other.since, other.mayHaveBegunAt);
+    }
+
+    /** Returns this problem as one that was already there at the given time, and whose start is only estimated. */
+    Problem foundAt(Instant time, Instant estimatedStart) {
+        return starting(time, Optional.of(estimatedStart));
+    }
+
+    private Problem starting(Instant start, Optional<Instant> estimate) {
         return new Problem(
-                kind, subject, title, laterTitle, text, brief, cause, start, location, command, affects, mentions);
+                kind,
+                subject,
+                title,
+                laterTitle,
+                text,
+                brief,
+                cause,
+                start,
+                estimate,
+                location,
+                command,
+                affects,
+                mentions);
     }
 
     Problem affecting(List<String> applications) {
         return new Problem(
-                kind, subject, title, laterTitle, text, brief, cause, since, location, command, applications, mentions);
+                kind,
+                subject,
+                title,
+                laterTitle,
+                text,
+                brief,
+                cause,
+                since,
+                mayHaveBegunAt,
+                location,
+                command,
+                applications,
+                mentions);
     }
 
     /**
@@ -511,7 +586,19 @@ public record Problem(
         List<MentionedName> more = Stream.concat(mentions.stream(), Stream.of(new MentionedName(name, owner)))
                 .toList();
         return new Problem(
-                kind, subject, title, laterTitle, text, brief, cause, since, location, command, affects, more);
+                kind,
+                subject,
+                title,
+                laterTitle,
+                text,
+                brief,
+                cause,
+                since,
+                mayHaveBegunAt,
+                location,
+                command,
+                affects,
+                more);
     }
 
     /**
@@ -534,6 +621,7 @@ public record Problem(
                         MentionedName.hide(hidden, own.caution()))),
                 cause.filter(any -> hidden.isEmpty()),
                 since,
+                mayHaveBegunAt,
                 location,
                 command.filter(words -> hidden.stream().noneMatch(mention -> mention.mayBeIn(words))),
                 affects.stream().filter(visible).toList(),

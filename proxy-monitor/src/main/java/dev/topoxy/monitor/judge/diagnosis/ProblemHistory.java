@@ -81,15 +81,16 @@ record ProblemHistory(List<Entry> entries, List<Entry> past, DeclaredLimits decl
          * start time.
          */
         private Entry again(Problem found, Instant now) {
-            Instant since = hasLasted() || problem.since().isBefore(found.since()) ? problem.since() : found.since();
+            Problem earliest =
+                    hasLasted() || problem.estimatedStart().isBefore(found.estimatedStart()) ? problem : found;
             // If the clock was set back, shift the start too, so that the duration of the problem stays the same.
             Instant start = now.isBefore(last) ? first.minus(Duration.between(now, last)) : first;
             Origin next = origin == Origin.NEW ? origin : Origin.FOUND_AGAIN;
-            return new Entry(found.startingAt(since).keepingCauseOf(problem), start, now, now, hasReturned, next);
+            return new Entry(found.startingLike(earliest).keepingCauseOf(problem), start, now, now, hasReturned, next);
         }
 
         private Entry notBefore(Instant earliest) {
-            return problem.since().isBefore(earliest)
+            return problem.estimatedStart().isBefore(earliest)
                     ? new Entry(problem.startingAt(earliest), first, last, foundAt, hasReturned, origin)
                     : this;
         }
@@ -271,12 +272,14 @@ record ProblemHistory(List<Entry> entries, List<Entry> past, DeclaredLimits decl
      * this proxy could not see it, and its pauses must not be added up.
      */
     private boolean isNextPause(Problem found, Entry last) {
-        return found.kind() == Kind.STOPPED && isIgnored(last) && found.since().isAfter(last.foundAt);
+        return found.kind() == Kind.STOPPED
+                && isIgnored(last)
+                && found.estimatedStart().isAfter(last.foundAt);
     }
 
     private boolean isIgnored(Entry entry) {
         Problem problem = entry.problem;
-        Duration lasted = Duration.between(problem.since(), entry.foundAt);
+        Duration lasted = Duration.between(problem.estimatedStart(), entry.foundAt);
         return declaredLimits.ignores(problem.kind())
                 || (problem.kind() == Kind.STOPPED
                         && declaredLimits
@@ -297,7 +300,7 @@ record ProblemHistory(List<Entry> entries, List<Entry> past, DeclaredLimits decl
                 .sorted(Comparator.comparing((Entry entry) -> hasCause && !isPresent(entry))
                         .thenComparing(
                                 Entry::problem,
-                                Comparator.comparing(Problem::kind).thenComparing(Problem::since)))
+                                Comparator.comparing(Problem::kind).thenComparing(Problem::estimatedStart)))
                 .map(Entry::shown)
                 .toList();
     }

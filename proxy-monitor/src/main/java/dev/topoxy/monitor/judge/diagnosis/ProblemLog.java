@@ -36,13 +36,14 @@ public final class ProblemLog implements Consumer<ProblemEvent> {
         String kind = problem.kind().name().toLowerCase(Locale.ROOT);
         String title = problem.title();
         Duration lasted = Duration.between(problem.since(), event.time()).abs();
+        String length = (problem.mayHaveBegunAt().isPresent() ? "at least " : "") + HumanReadable.duration(lasted);
         String news = switch (event.type()) {
             case STARTED ->
                 "started: " + title + ". " + problem.text()
                         + problem.command().map(" Run: "::concat).orElse("");
-            case ENDED -> "ended after " + HumanReadable.duration(lasted) + ": " + title + ".";
+            case ENDED -> "ended after " + length + ": " + title + ".";
             case FORGOTTEN ->
-                "been forgotten after " + HumanReadable.duration(lasted) + ": " + title
+                "been forgotten after " + length + ": " + title
                         + ". Topoxy no longer has the data to confirm it, so it may still exist.";
         };
         log.log(

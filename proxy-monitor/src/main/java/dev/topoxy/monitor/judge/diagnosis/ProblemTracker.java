@@ -138,7 +138,7 @@ public final class ProblemTracker {
         }
         ProblemHistory after = before.after(
                 credible(found, before, application).stream()
-                        .map(problem -> backdated(problem, application))
+                        .map(problem -> withUnseenStart(problem, application))
                         .map(problem -> problem.kind().delaysOthers()
                                 ? problem.affecting(before.find(problem)
                                         .map(entry -> entry.problem().affects())
@@ -334,15 +334,24 @@ public final class ProblemTracker {
     }
 
     /**
-     * Moves the start of a problem back to when its records began to wait, if that was before this proxy started. The
-     * proxy cannot have seen such a problem begin.
+     * Marks the start of a problem as unseen if its records began to wait before this proxy started. Their age does not
+     * say when the problem began: an application with a backlog may have been working until a moment ago.
      */
-    private Problem backdated(Problem problem, Application application) {
-
-        Duration age = application.offsets().age().orElse(Duration.ZERO);
-        Instant since = application.time().minus(age);
-        boolean beganEarlier = age.compareTo(uptime()) > 0 && since.isBefore(problem.since());
-        return beganEarlier && problem.kind().isAboutWaitingRecords() ? problem.startingAt(since) : problem;
+    private Problem withUnseenStart(Problem problem, Application application) {
+        if (!problem.kind().isAboutWaitingRecords()) {
+            return problem;
+        }
+        Instant now = application.time();
+        Instant proxyStart = now.minus(uptime());
+        Instant arrival = now.minus(application.offsets().age().orElse(Duration.ZERO));
+        Instant estimate =
+                arrival.isBefore(proxyStart) && arrival.isBefore(problem.since()) ? arrival : problem.since();
+        if (problem.kind() == Kind.STOPPED) {
+            return new ApplicationAssessment(application).sawLastSignOfLife(proxyStart)
+                    ? problem
+                    : problem.foundAt(now, estimate);
+        }
+        return estimate.equals(problem.since()) ? problem : problem.foundAt(problem.since(), estimate);
     }
 
     private Duration uptime() {

@@ -49,10 +49,7 @@ final class BrokerAnswerCache<V> {
      */
     private static final Duration EXPIRY = Duration.ofHours(1);
 
-    /** The last change of an answer: what it was before, and when it was last known to be that. */
-    private record Change<V>(V before, Instant lastSeen) {}
-
-    private record Entry<V>(BrokerAnswer<V> fact, long askedAt, Optional<Change<V>> change) {}
+    private record Entry<V>(BrokerAnswer<V> fact, long askedAt) {}
 
     private final String subject;
     private final String right;
@@ -61,7 +58,6 @@ final class BrokerAnswerCache<V> {
     private final ModelClock clock;
     private final BoundedMap<String, Entry<V>> entries;
     private long renewedAt;
-    private boolean keepsChanges;
 
     /**
      * Creates an empty cache.
@@ -77,19 +73,6 @@ final class BrokerAnswerCache<V> {
         this.clock = clock;
         entries = new BoundedMap<>(share, EXPIRY, clock::nanoTime);
         renewedAt = clock.nanoTime() - BETWEEN_RENEWALS.toNanos();
-    }
-
-    /** Makes this cache keep the answer before the last change, for {@link #replacedAfter}. */
-    void keepChanges() {
-        keepsChanges = true;
-    }
-
-    /** Returns the previous answer for a key, if it still held after the given time. */
-    Optional<V> replacedAfter(String key, Instant time) {
-        return Optional.ofNullable(entries.get(key))
-                .flatMap(Entry::change)
-                .filter(change -> change.lastSeen.isAfter(time))
-                .map(Change::before);
     }
 
     BrokerAnswer<V> get(String key) {
@@ -165,11 +148,7 @@ final class BrokerAnswerCache<V> {
     }
 
     private void put(String key, BrokerAnswer<V> fact, long askedAt) {
-        Optional<Entry<V>> last = Optional.ofNullable(entries.get(key));
-        Optional<Change<V>> change = last.filter(entry -> keepsChanges && !entry.fact.equals(fact))
-                .flatMap(entry -> entry.fact.value().map(before -> new Change<>(before, timeOf(entry))))
-                .or(() -> last.flatMap(Entry::change));
-        entries.tryPut(key, new Entry<>(fact, askedAt, change));
+        entries.tryPut(key, new Entry<>(fact, askedAt));
     }
 
     private Duration lifetime(BrokerAnswer<V> fact, Duration validFor) {

@@ -115,7 +115,7 @@ final class BrokerAnswers {
                 "the settings of brokers", "DESCRIBE_CONFIGS on the cluster", queries, share, clock);
         settings = new BrokerAnswerCache<>(
                 "the settings of topics", "DESCRIBE_CONFIGS on the topic", queries, share, clock);
-        settings.keepChanges();
+
         replicas = new BrokerAnswerCache<>("the replicas of topics", "DESCRIBE on the topic", queries, share, clock);
         requestedTopics = new BrokerAnswerCache<>(
                 "the topology of the group", "DESCRIBE on the group and its topics", queries, share, clock);
@@ -400,9 +400,9 @@ final class BrokerAnswers {
         return settings.get(topic);
     }
 
-    /** Returns the previous settings of a topic, if they have changed after the given time. */
-    Optional<LogSettings> settingsReplacedAfter(String topic, Instant time) {
-        return settings.replacedAfter(topic, time);
+    /** Returns the settings of a topic, unless they were asked for before the given time. */
+    Optional<LogSettings> settings(String topic, Instant since) {
+        return settings.askedSince(topic, since);
     }
 
     BrokerAnswer<Integer> replicas(String topic) {

@@ -15,6 +15,7 @@ import dev.topoxy.monitor.model.topic.TopicDirectory;
 import dev.topoxy.monitor.observe.query.BrokerQueries;
 import dev.topoxy.monitor.observe.query.QueryBudget;
 import dev.topoxy.monitor.observe.query.RequestedTopics;
+import dev.topoxy.monitor.share.checkpoint.Checkpoints;
 import dev.topoxy.monitor.share.fleet.Fleet;
 import dev.topoxy.monitor.share.fleet.Mode;
 import java.time.Duration;
@@ -40,6 +41,7 @@ public final class RiskChecks implements AutoCloseable {
     private static final String UNANSWERED = "The brokers have not answered Topoxy's queries.";
 
     private final BrokerAnswers facts;
+    private final SizeLimits sizeLimits;
     private final Function<String, ClientSettings> clients;
     private final TaskQueue asker;
     private final QueryBudget budget;
@@ -64,11 +66,17 @@ public final class RiskChecks implements AutoCloseable {
         this.clients = clients;
         HeapShare share = groups.part(MonitorHeapParts.RISKS);
         facts = new BrokerAnswers(queries, mode != Mode.SIDECAR, share, runner.clock());
+        sizeLimits = new SizeLimits(facts, share, runner.clock());
         budget = queries.budget();
         sidecars = mode == Mode.SIDECAR
                 ? Optional.of(new SidecarAnswerExchange(fleet, facts, share, runner.clock()))
                 : Optional.empty();
         asker = runner.newQueue("risks-" + cluster);
+    }
+
+    /** Saves across a restart what the brokers can no longer tell afterwards. */
+    public void keepIn(Checkpoints checkpoints) {
+        sizeLimits.keepIn(checkpoints);
     }
 
     /**
@@ -169,7 +177,7 @@ public final class RiskChecks implements AutoCloseable {
 
     /** Returns a problem with what the cached settings of its topic add to it. */
     public Problem withTopicSettings(Application application, Problem problem) {
-        return SizeLimits.addTo(problem, application, facts);
+        return sizeLimits.addTo(problem, application);
     }
 
     /** Returns the shortest known time for which an input of an application keeps its records. */

@@ -31,6 +31,7 @@ import dev.topoxy.monitor.observe.telemetry.ApplicationMetrics.Latency;
 import dev.topoxy.monitor.observe.telemetry.MetricsHistory;
 import dev.topoxy.monitor.observe.traffic.GroupErrors;
 import dev.topoxy.monitor.observe.traffic.TopicUse;
+import dev.topoxy.monitor.share.checkpoint.Downtime;
 import dev.topoxy.monitor.share.fleet.ObservedPeriod;
 import java.time.Duration;
 import java.time.Instant;
@@ -56,6 +57,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param name consumer group, which is the {@code application.id} of a Streams application
  * @param observed the period in which the proxies have missed none of the application's traffic
+ * @param downtime the time without any proxy that the start of this proxy has ended, within an hour of that start
  * @param membership the members and rebalances of the group
  * @param reported the metrics of the clients, as far as they are {@linkplain #isStillValid still valid}
  * @param historyReader reads the {@link #history()}, which is too large to be copied into each snapshot
@@ -77,6 +79,7 @@ public record Application(
         String name,
         Instant time,
         ObservedPeriod observed,
+        Optional<Downtime> downtime,
         Membership membership,
         Optional<ApplicationMetrics> reported,
         Supplier<Optional<MetricsHistory>> historyReader,
@@ -408,6 +411,7 @@ public record Application(
         private final String name;
         private final Instant time;
         private ObservedPeriod observed;
+        private Optional<Downtime> downtime = Optional.empty();
         private Membership membership = Membership.NONE;
         private Optional<ApplicationMetrics> reported = Optional.empty();
         private Supplier<Optional<MetricsHistory>> history = Optional::empty;
@@ -433,6 +437,11 @@ public record Application(
 
         public Builder observed(ObservedPeriod observed) {
             this.observed = observed;
+            return this;
+        }
+
+        public Builder downtime(Optional<Downtime> downtime) {
+            this.downtime = downtime;
             return this;
         }
 
@@ -521,6 +530,7 @@ public record Application(
                     name,
                     time,
                     observed,
+                    downtime,
                     membership,
                     reported,
                     history,

@@ -26,8 +26,14 @@ final class PositionHistories {
     /** The number of partitions that fit into the saved state of one application. */
     private static final int MAX_SAVED = 1_000;
 
-    /** A position history, and whether its application ran at the last update. */
-    private record Entry(PositionHistory positionHistory, boolean runs) {}
+    /**
+     * A position history, and whether its application ran at the last update.
+     *
+     * @param outdatedAt the time of a restored checkpoint after which proxies may have seen more, or {@link Instant#EPOCH}
+     */
+    private record Entry(PositionHistory positionHistory, boolean runs, Instant outdatedAt) {
+        static final Entry EMPTY = new Entry(PositionHistory.EMPTY, false, Instant.EPOCH);
+    }
 
     private final BoundedMap<String, Packed<Entry>> entries;
     private final int maxPartitions;
@@ -52,7 +58,7 @@ final class PositionHistories {
                 "ledger",
                 PositionHistory.class,
                 name -> find(name).map(positionHistory -> positionHistory.limitedTo(MAX_SAVED)),
-                (name, saved, savedAt) -> replace(name, saved));
+                (name, saved, savedAt) -> replace(name, saved, checkpoints.wasFinal(name) ? Instant.EPOCH : savedAt));
         onNews = checkpoints::saveSoon;
     }
 
@@ -60,17 +66,21 @@ final class PositionHistories {
         return entries.find(name).map(entry -> entry.get().positionHistory);
     }
 
-    private void replace(String name, PositionHistory positionHistory) {
-        entries.put(name, Packed.of(new Entry(positionHistory, false)));
+    private Entry entryOf(String name) {
+        return Optional.ofNullable(entries.use(name)).map(Packed::get).orElse(Entry.EMPTY);
+    }
+
+    private void replace(String name, PositionHistory positionHistory, Instant outdatedAt) {
+        entries.put(name, Packed.of(new Entry(positionHistory, false, outdatedAt)));
     }
 
     void update(GroupSituation group, GroupOffsets offsets) {
         String name = group.application().name();
-        Entry last =
-                Optional.ofNullable(entries.use(name)).map(Packed::get).orElse(new Entry(PositionHistory.EMPTY, false));
+        Entry last = entryOf(name);
         Entry next = new Entry(
-                PositionHistoryUpdate.after(last.positionHistory, group, offsets, maxPartitions),
-                group.hasLiveMembers());
+                PositionHistoryUpdate.after(last.positionHistory, group, offsets, maxPartitions, last.outdatedAt),
+                group.hasLiveMembers(),
+                last.outdatedAt);
         if (next.positionHistory.bookmarks().isEmpty() || (GroupRegistry.isSingleUse(name) && !group.hasMembers())) {
             entries.remove(name);
         } else if (!next.equals(last)) {
@@ -105,7 +115,7 @@ final class PositionHistories {
         find(name)
                 .filter(known -> known.clearedAt().plusSeconds(1).isBefore(time))
                 .ifPresent(positionHistory -> {
-                    replace(name, positionHistory.clearedAt(time));
+                    replace(name, positionHistory.clearedAt(time), entryOf(name).outdatedAt);
                     onNews.accept(name);
                 });
     }

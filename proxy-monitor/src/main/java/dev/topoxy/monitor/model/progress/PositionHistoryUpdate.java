@@ -41,9 +41,14 @@ final class PositionHistoryUpdate {
      * Returns the history after the latest observations.
      *
      * @param offsets the partitions that the group reads
+     * @param outdatedAt the consumers may have fetched more than a position says that is not later than this time
      */
     static PositionHistory after(
-            PositionHistory positionHistory, GroupSituation group, GroupOffsets offsets, int maxPartitions) {
+            PositionHistory positionHistory,
+            GroupSituation group,
+            GroupOffsets offsets,
+            int maxPartitions,
+            Instant outdatedAt) {
         Application application = group.application();
         Map<TopicPartition, ObservedPartition> facts = new HashMap<>();
         group.facts().partitions().forEach(each -> facts.put(each.name(), each));
@@ -74,7 +79,9 @@ final class PositionHistoryUpdate {
                     facts.containsKey(name) ? facts.get(name) : ObservedPartition.unknown(name),
                     reads.containsKey(name) ? reads.get(name) : RecentReads.none(name),
                     group);
-            found.addAll(continuity.follow(Optional.ofNullable(topics.get(name.topic())), readHere.contains(name)));
+            continuity.follow(Optional.ofNullable(topics.get(name.topic())), readHere.contains(name)).stream()
+                    .filter(each -> !isUndercounted(each, last, outdatedAt))
+                    .forEach(found::add);
             PartitionPosition position = continuity.position();
             boolean isUsed = facts.containsKey(name) || topics.containsKey(name.topic());
             Instant expiry = position.reached().at().plus(RetentionPeriods.BEYOND_OFFSETS);
@@ -83,6 +90,13 @@ final class PositionHistoryUpdate {
             }
         });
         return with(positionHistory, next, found, application);
+    }
+
+    /** Returns whether repeated records were only counted up to an outdated position, so that their number is unknown. */
+    private static boolean isUndercounted(OffsetBreak found, PartitionPosition last, Instant outdatedAt) {
+        return found.cause() == Cause.INTERRUPTED
+                && found.to() == last.fetched().offset()
+                && !last.fetched().at().isAfter(outdatedAt);
     }
 
     private static PositionHistory with(

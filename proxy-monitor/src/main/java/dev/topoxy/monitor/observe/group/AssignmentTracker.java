@@ -39,7 +39,11 @@ record AssignmentTracker(
                         && other.member().instanceId().equals(instanceId))
                 : List.of();
         replaced.forEach(table::remove);
-        log(Cause.JOINED, replaced.isEmpty() ? trigger : RebalanceTrigger.RETURNED, tracked, now);
+        if (replaced.isEmpty() && trigger == RebalanceTrigger.RETURNED) {
+            rebalances.returned(tracked.id(), table.instanceOf(tracked), now);
+        } else {
+            log(Cause.JOINED, replaced.isEmpty() ? trigger : RebalanceTrigger.RETURNED, tracked, now);
+        }
         replaced.forEach(
                 old -> rebalances.stopped(exclusive(old.member()), old.session().lastSeen(), now));
     }

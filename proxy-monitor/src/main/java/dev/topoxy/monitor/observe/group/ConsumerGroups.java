@@ -17,6 +17,7 @@ import dev.topoxy.filters.group.MemberEvent.Work;
 import dev.topoxy.filters.group.Partitions;
 import dev.topoxy.filters.group.Protocol;
 import dev.topoxy.filters.group.RebalanceTrigger;
+import dev.topoxy.filters.group.ReturnDetector;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -54,6 +55,7 @@ public record ConsumerGroups(GroupRegistry groups, Function<Uuid, Optional<Strin
     private final class Heartbeats {
         private final ClientConnection connection;
         private final RosterQuery roster;
+        private final ReturnDetector returns = new ReturnDetector();
 
         Heartbeats(ClientConnection connection) {
             this.connection = connection;
@@ -74,7 +76,8 @@ public record ConsumerGroups(GroupRegistry groups, Function<Uuid, Optional<Strin
                 return;
             }
             Optional<Duration> timeout = Optional.of(Duration.ofMillis(request.rebalanceTimeoutMs()));
-            var join = join(request.memberEpoch(), request.instanceId(), request.subscribedTopicNames(), timeout);
+            var join =
+                    join(origin, request.memberEpoch(), request.instanceId(), request.subscribedTopicNames(), timeout);
             Optional<Assignment> assignment = Optional.ofNullable(response.assignment())
                     .map(all -> partitions(all.topicPartitions(), each -> Map.entry(each.topicId(), each.partitions())))
                     .map(partitions -> assignment(partitions, response.heartbeatIntervalMs()));
@@ -93,7 +96,7 @@ public record ConsumerGroups(GroupRegistry groups, Function<Uuid, Optional<Strin
             if (recordsEnd(origin, request.memberEpoch(), response.errorCode())) {
                 return;
             }
-            var join = join(request.memberEpoch(), null, request.subscribedTopicNames(), Optional.empty());
+            var join = join(origin, request.memberEpoch(), null, request.subscribedTopicNames(), Optional.empty());
             Optional<Assignment> assignment = Optional.ofNullable(response.assignment())
                     .map(all -> partitions(all.topicPartitions(), each -> Map.entry(each.topicId(), each.partitions())))
                     .map(partitions ->
@@ -101,10 +104,33 @@ public record ConsumerGroups(GroupRegistry groups, Function<Uuid, Optional<Strin
             record(new Accepted(origin, response.memberEpoch(), join, assignment, Optional.empty(), Optional.empty()));
         }
 
+        /** Returns what a heartbeat says about a member that joins, or empty if the member has joined before. */
+        private Optional<Join> join(
+                Origin origin,
+                int sentEpoch,
+                @Nullable String instanceId,
+                @Nullable List<String> topics,
+                Optional<Duration> timeout) {
+            if (sentEpoch != 0) {
+                return Optional.empty();
+            }
+            var profile = Profile.ofConsumer(Optional.ofNullable(instanceId), topics == null ? List.of() : topics);
+            return Optional.of(new Join(
+                    GroupKind.CONSUMER,
+                    returns.joined(origin.memberId()),
+                    profile,
+                    Optional.empty(),
+                    Optional.empty(),
+                    timeout,
+                    false));
+        }
+
         /** Records a heartbeat that was rejected or that leaves the group. Returns false for any other heartbeat. */
         private boolean recordsEnd(Origin origin, int sentEpoch, short error) {
             if (error != Errors.NONE.code()) {
-                groups.record(new Rejected(origin, Errors.forCode(error)));
+                Rejected rejection = new Rejected(origin, Errors.forCode(error));
+                returns.rejected(rejection, sentEpoch);
+                groups.record(rejection);
             } else if (sentEpoch < 0) {
                 groups.record(new Left(origin, RebalanceTrigger.ofLeave(sentEpoch)));
             }
@@ -120,23 +146,6 @@ public record ConsumerGroups(GroupRegistry groups, Function<Uuid, Optional<Strin
     private static Assignment assignment(Optional<Partitions> partitions, int heartbeatIntervalMs) {
         Optional<Duration> interval = Optional.of(Duration.ofMillis(heartbeatIntervalMs));
         return new Assignment(new Work(Optional.empty(), partitions), interval, Optional.empty());
-    }
-
-    /** Returns what a heartbeat says about a member that joins, or empty if the member has joined before. */
-    private static Optional<Join> join(
-            int sentEpoch, @Nullable String instanceId, @Nullable List<String> topics, Optional<Duration> timeout) {
-        if (sentEpoch != 0) {
-            return Optional.empty();
-        }
-        var profile = Profile.ofConsumer(Optional.ofNullable(instanceId), topics == null ? List.of() : topics);
-        return Optional.of(new Join(
-                GroupKind.CONSUMER,
-                RebalanceTrigger.STARTED,
-                profile,
-                Optional.empty(),
-                Optional.empty(),
-                timeout,
-                false));
     }
 
     /** Returns the partitions in a message, or empty if the name of one of their topics is unknown. */

@@ -74,12 +74,20 @@ public final class GroupMembers {
     /** When it was last known that no member runs anywhere. Tasks that wait then have not moved to another proxy. */
     private Instant idleAt = Instant.EPOCH;
 
+    /** Whether the first that this proxy saw of the group was a member that had been running before. */
+    private volatile boolean wasFoundRunning;
+
     private int generation;
     private long requests;
     private long lastSweepMillis;
 
     /** Records that the coordinator has accepted a member. */
     public synchronized void accepted(Accepted event, Instant now) {
+        if (requests == 0) {
+            wasFoundRunning = event.join()
+                    .filter(join -> join.trigger() == RebalanceTrigger.STARTED)
+                    .isEmpty();
+        }
         identify(event);
         schedule.seen(event.epoch(), event.join().isPresent(), now);
         pending.remove(event.origin().memberId());
@@ -370,6 +378,10 @@ public final class GroupMembers {
 
     private GroupKind kind() {
         return Objects.requireNonNullElse(kind, GroupKind.STREAMS);
+    }
+
+    boolean wasFoundRunning() {
+        return wasFoundRunning;
     }
 
     Optional<GroupKind> knownKind() {

@@ -199,6 +199,14 @@ public final class GroupRegistry implements ObservingFeature {
         return memberships.peek(groupId).filter(Memberships.Entry::isListed).isPresent();
     }
 
+    /** Returns whether the first member of a group that this proxy saw had been running before. */
+    public boolean wasFoundRunning(String groupId) {
+        return memberships
+                .peek(groupId)
+                .filter(group -> group.members().wasFoundRunning())
+                .isPresent();
+    }
+
     /**
      * Like {@link #membership}, but takes no lock of the group. The result lacks the rebalances, the members that are
      * still in their first join, and the times of heartbeats. It may include an expired member until the application is

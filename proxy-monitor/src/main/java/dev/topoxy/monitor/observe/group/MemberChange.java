@@ -33,9 +33,19 @@ record MemberChange(
         return isReturn ? RebalanceTrigger.RETURNED : trigger;
     }
 
+    /** Returns whether one of the earlier changes is a departure of these members, or of their instances. */
+    boolean hasDepartureAmong(List<MemberChange> earlier) {
+        return earlier.stream()
+                .anyMatch(change -> followsDeparture(change)
+                        || (change.isDeparture() && !Collections.disjoint(instances, change.instances)));
+    }
+
+    private boolean isDeparture() {
+        return cause == Cause.LEFT || cause == Cause.TIMED_OUT;
+    }
+
     private boolean followsDeparture(MemberChange earlier) {
-        return (earlier.cause == Cause.LEFT || earlier.cause == Cause.TIMED_OUT)
-                && !Collections.disjoint(members, earlier.members);
+        return earlier.isDeparture() && !Collections.disjoint(members, earlier.members);
     }
 
     /** Returns whether the last news of an instance is that it has disappeared, or that its other threads return. */

@@ -102,6 +102,8 @@ final class RebalanceLog {
          */
         private int rounds;
 
+        private boolean followsUnseenRemoval;
+
         private Entry(int number, Cause cause, RebalanceTrigger trigger, Instant time) {
             this.trigger = trigger;
             this.number = number;
@@ -145,7 +147,7 @@ final class RebalanceLog {
             List<String> members = List.copyOf(instanceByMember.asMap().keySet());
             List<String> instances =
                     instanceByMember.values().stream().distinct().toList();
-            return new Rebalance(number, time, cause, members, instances, interruptions, trigger);
+            return new Rebalance(number, time, cause, members, instances, interruptions, trigger, followsUnseenRemoval);
         }
     }
 
@@ -166,6 +168,15 @@ final class RebalanceLog {
         if (newest.instanceByMember.size() < MAX_MEMBERS) {
             newest.instanceByMember.replace(memberId, instance);
         }
+    }
+
+    /** Records that the broker has accepted a member again that it had removed.  */
+    void returned(String memberId, String instance, Instant now) {
+        boolean sawRemoval = new MemberChange(
+                        Cause.JOINED, RebalanceTrigger.RETURNED, now, List.of(memberId), List.of(instance))
+                .hasDepartureAmong(newestFirst.stream().map(Entry::lastChange).toList());
+        changed(Cause.JOINED, RebalanceTrigger.RETURNED, memberId, instance, now);
+        newestFirst.getFirst().followsUnseenRemoval |= !sawRemoval;
     }
 
     /** Returns whether the last news of a member is that it has timed out. */
@@ -317,7 +328,10 @@ final class RebalanceLog {
         Instant memberAddedAt = Instant.EPOCH;
         List<MemberChange> earlier = new ArrayList<>();
         for (Rebalance part : oldestFirst) {
-            Rebalance next = part.withTrigger(MemberChange.of(part).triggerAfter(earlier));
+            MemberChange change = MemberChange.of(part);
+            boolean explainsReturn = part.followsUnseenRemoval() && change.hasDepartureAmong(earlier);
+            Rebalance next =
+                    (explainsReturn ? part.afterSeenRemoval() : part).withTrigger(change.triggerAfter(earlier));
             earlier.add(0, MemberChange.of(next));
             Rebalance newest = newestFirst.peekFirst();
             boolean movesTasks = next.cause() == Cause.ASSIGNMENT && next.trigger() == RebalanceTrigger.UNKNOWN;

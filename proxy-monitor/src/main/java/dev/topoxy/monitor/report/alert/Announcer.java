@@ -209,7 +209,7 @@ public final class Announcer {
 
     private Optional<Event> eventOf(Incident incident, List<Problem> problems, Optional<Told> told) {
         if (told.isEmpty()) {
-            return Optional.of(incident.problem().since().isBefore(start) ? Event.ONGOING : Event.STARTED);
+            return Optional.of(incident.problem().estimatedStart().isBefore(start) ? Event.ONGOING : Event.STARTED);
         }
         Incident known = told.get().incident;
         if (incident.isOutage()) {
@@ -299,7 +299,7 @@ public final class Announcer {
      */
     private boolean isNews(Problem old, ApplicationProblems verdict) {
         boolean isAbandoned =
-                old.kind() == Kind.STOPPED && DiagnosisTimeouts.BEFORE_START.hasPassed(old.since(), start);
+                old.kind() == Kind.STOPPED && DiagnosisTimeouts.BEFORE_START.hasPassed(old.estimatedStart(), start);
         return !isAbandoned && !verdict.inherited.test(old);
     }
 

@@ -71,6 +71,7 @@ record MessageWriter(String cluster, Optional<PageLinks> page, Function<String, 
                 incident.cautioning().stream().map(Problem::caution).distinct().collect(Collectors.joining(" ")));
         problem.command().ifPresent(command -> json.put("command", command));
         json.put("since", problem.since().truncatedTo(ChronoUnit.SECONDS).toString());
+        problem.mayHaveBegunAt().ifPresent(any -> json.put("beganEarlier", true));
         page.ifPresent(links -> json.put("url", links.to(cluster, incident.application())));
     }
 

@@ -118,7 +118,8 @@ public final class Webhooks implements AutoCloseable {
         boolean isOnlyListed = verdict.visibility().isOnlyListed();
         return new Announcer.ApplicationProblems(
                 verdict.problems().stream()
-                        .filter(problem -> !isOnlyListed || problem.since().isBefore(applications.startedAt()))
+                        .filter(problem ->
+                                !isOnlyListed || problem.estimatedStart().isBefore(applications.startedAt()))
                         .toList(),
                 verdict.findings().ignored().stream().map(Problem::kind).collect(Collectors.toSet()),
                 problem -> isOnlyListed

@@ -32,10 +32,11 @@ final class TimelineEvents {
 
     private TimelineEvents() {}
 
-    /** Returns the events for recent jumps of offsets, rebalances, errors and aborted transactions. */
+    /** Returns the events for a recent downtime, jumps of offsets, rebalances, errors and aborted transactions. */
     static List<TimelineEvent> of(Application application) {
         Instant first = application.time().minus(Timeline.LENGTH);
         return Stream.of(
+                        application.downtime().map(DowntimeEvents::of).stream(),
                         OffsetBreakEvents.of(application).stream(),
                         application.membership().rebalances().stream()
                                 .filter(rebalance -> rebalance.time().isAfter(first))
@@ -138,6 +139,9 @@ final class TimelineEvents {
     }
 
     private static String interruption(Application application, Rebalance rebalance) {
+        if (rebalance.followsUnseenRemoval()) {
+            return "Topoxy did not see the broker remove it, so it is unknown for how long its work stood still.";
+        }
         if (rebalance.tasksMoved() == 0) {
             return "";
         }
@@ -200,8 +204,8 @@ final class TimelineEvents {
                 ? Category.DEPLOYMENT
                 : Category.PROBLEM;
         String title = problem.timelessTitle();
-        Account account =
-                new Account(kind.severity(), effect, title, problem.text(), problem.command(), problem.mentions());
+        String text = problem.text() + (problem.mayHaveBegunAt().isPresent() ? " Topoxy did not see it begin." : "");
+        Account account = new Account(kind.severity(), effect, title, text, problem.command(), problem.mentions());
         return new TimelineEvent(
                 type, kind.name(), problem.subject(), problem.since(), now, Optional.empty(), 1, List.of(), account);
     }

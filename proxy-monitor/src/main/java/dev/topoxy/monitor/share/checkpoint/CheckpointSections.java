@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
@@ -20,14 +21,27 @@ final class CheckpointSections {
 
     private static final String HEADER = "";
 
-    private record Header(String application, Instant time) {}
+    private record Header(String application, Instant time, boolean isFinal) {}
 
-    /** What the features know about one application at one time. */
-    record Checkpoint(String application, Instant time, Map<String, Record> sections) {
+    /**
+     * What the features know about one application at one time.
+     *
+     * @param isFinal whether the last proxy that observed the application took the checkpoint when it stopped
+     */
+    record Checkpoint(String application, Instant time, Map<String, Record> sections, boolean isFinal) {
+
+        Checkpoint asFinal() {
+            return new Checkpoint(application, time, sections, true);
+        }
+
+        /** Returns a hash of everything but the time. */
+        int contentHash() {
+            return Objects.hash(sections, isFinal);
+        }
 
         byte[] bytes() throws IOException {
             Map<String, Record> all = new TreeMap<>(sections);
-            all.put(HEADER, new Header(application, time));
+            all.put(HEADER, new Header(application, time, isFinal));
             return RecordBytes.ofAll(all);
         }
     }
@@ -52,7 +66,7 @@ final class CheckpointSections {
         Map<String, Record> values = new HashMap<>();
         sections.forEach(
                 (name, section) -> section.save.apply(application).ifPresent(value -> values.put(name, value)));
-        return new Checkpoint(application, now, values);
+        return new Checkpoint(application, now, values, false);
     }
 
     /** Decodes a checkpoint, or returns empty if the bytes are damaged. The bytes are untrusted. */
@@ -61,7 +75,7 @@ final class CheckpointSections {
         sections.forEach((name, section) -> types.put(name, section.type));
         Map<String, Record> values = RecordBytes.readAll(bytes, types::get);
         return values.remove(HEADER) instanceof Header header
-                ? Optional.of(new Checkpoint(header.application, header.time, values))
+                ? Optional.of(new Checkpoint(header.application, header.time, values, header.isFinal))
                 : Optional.empty();
     }
 

@@ -19,6 +19,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.slf4j.LoggerFactory;
 
 /**
@@ -51,7 +52,7 @@ final class CheckpointWriter {
     /**
      * What has been written to the description store for one application, and when the next write is due.
      *
-     * @param content the hash of the sections that were last written
+     * @param content the hash of the checkpoint that was last written
      * @param revision the checkpoint's revision at {@code checkedAt}. It changes when another proxy writes the
      *     checkpoint.
      * @param hurries limits the rate of urgent writes, which happen between the regular writes
@@ -78,7 +79,7 @@ final class CheckpointWriter {
         boolean has(Checkpoint checkpoint) {
             return isNew()
                     ? checkpoint.sections().isEmpty()
-                    : content == checkpoint.sections().hashCode() && !hasPassed(RENEWAL, writtenAt, checkpoint.time());
+                    : content == checkpoint.contentHash() && !hasPassed(RENEWAL, writtenAt, checkpoint.time());
         }
 
         State urgent() {
@@ -90,7 +91,7 @@ final class CheckpointWriter {
         }
 
         State written(Checkpoint checkpoint, long stored) {
-            return new State(checkpoint.sections().hashCode(), checkpoint.time(), stored, checkedAt, isUrgent, hurries);
+            return new State(checkpoint.contentHash(), checkpoint.time(), stored, checkedAt, isUrgent, hurries);
         }
     }
 
@@ -127,7 +128,8 @@ final class CheckpointWriter {
     }
 
     /**
-     * Records a checkpoint that was read from the description store, so that it is not rewritten just for a restart.
+     * Records a checkpoint that was read from the description store, so that it is only rewritten if it changes or was
+     * final.
      */
     void found(Checkpoint checkpoint, long revision) {
         Instant checkedAt = clock.instant().minus(INTERVAL).plus(FIRST_INTERVAL);
@@ -199,15 +201,26 @@ final class CheckpointWriter {
         return states.tryPutQuietly(application, state.checked(revision, now)) ? needed : Optional.empty();
     }
 
-    /** Writes the checkpoints that have changed, and blocks for a few seconds at most. No later write follows. */
-    void writeAll(GroupRecords store, List<String> known) {
+    /**
+     * Writes the checkpoints that have changed, and then those that only become final. Blocks for a few seconds at most.
+     * No later write follows.
+     *
+     * @param isFinal selects the applications that no other proxy observes
+     */
+    void writeAll(GroupRecords store, List<String> known, Predicate<String> isFinal) {
         queue.executeAndWait(
                 () -> attempt(() -> {
+                    List<String> unchanged = new ArrayList<>();
                     for (String application : urgentFirst(known)) {
                         Checkpoint checkpoint = sections.take(application, clock.instant());
                         if (!stateOf(application).has(checkpoint)) {
-                            write(store, checkpoint);
+                            write(store, isFinal.test(application) ? checkpoint.asFinal() : checkpoint);
+                        } else if (!checkpoint.sections().isEmpty() && isFinal.test(application)) {
+                            unchanged.add(application);
                         }
+                    }
+                    for (String application : unchanged) {
+                        write(store, sections.take(application, clock.instant()).asFinal());
                     }
                 }),
                 CLOSE_TIMEOUT);

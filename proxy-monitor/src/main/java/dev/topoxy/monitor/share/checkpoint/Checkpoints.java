@@ -54,13 +54,14 @@ public final class Checkpoints {
 
     private final CheckpointSections sections = new CheckpointSections();
     private final CheckpointWriter writer;
+    private final Downtimes downtimes;
     private final TaskQueue reads;
     private final Fleet fleet;
     private final Mode mode;
     private final ModelClock clock;
     private final long startNanos;
 
-    /** The applications whose checkpoint has been looked for, and whether there was one. */
+    /** The applications whose checkpoint has been looked for, and whether there was a final one. */
     private final BoundedMap<String, Boolean> restored;
 
     /** The applications whose checkpoints include each proxy's last summary of the group's members and offsets. */
@@ -82,6 +83,7 @@ public final class Checkpoints {
         summarized = new BoundedMap<>(share, Duration.ofHours(1), clock::nanoTime);
         reads = runner.newQueue("checkpoint-reads");
         writer = new CheckpointWriter(sections, share, runner);
+        downtimes = new Downtimes(fleet, mode, share, clock);
         register(
                 "summaries",
                 SavedFleetSummaries.class,
@@ -201,10 +203,25 @@ public final class Checkpoints {
     }
 
     private synchronized void restoreOnce(Checkpoint checkpoint) {
-        if (restored.get(checkpoint.application()) == null && restored.tryPutQuietly(checkpoint.application(), true)) {
+        if (restored.get(checkpoint.application()) == null
+                && restored.tryPutQuietly(checkpoint.application(), checkpoint.isFinal())) {
+            downtimes.restored(checkpoint);
             sections.restore(checkpoint);
             store.ifPresent(open -> writer.found(checkpoint, open.revision(checkpoint.application())));
         }
+    }
+
+    /**
+     * Returns whether the restored checkpoint of an application has the last that any proxy saw before this one started.
+     * Any other checkpoint may be minutes older than that.
+     */
+    public boolean wasFinal(String application) {
+        return restored.find(application).orElse(false);
+    }
+
+    /** Returns the time without any observation of an application that the start of this proxy has ended. */
+    public Optional<Downtime> downtime(String application) {
+        return downtimes.find(application);
     }
 
     /** Returns whether the checkpoint of an application is about to be restored, so that its diagnosis should wait. */
@@ -236,7 +253,8 @@ public final class Checkpoints {
     /** Writes all checkpoints that have changed, as far as that is possible within a few seconds. */
     public void close(Collection<String> known) {
         reads.close();
-        store.filter(GroupRecords::isLoaded).ifPresent(open -> writer.writeAll(open, writable(known)));
+        store.filter(GroupRecords::isLoaded)
+                .ifPresent(open -> writer.writeAll(open, writable(known), downtimes.observedOnlyHere()));
         store = Optional.empty();
     }
 

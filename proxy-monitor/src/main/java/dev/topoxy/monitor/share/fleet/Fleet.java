@@ -176,6 +176,14 @@ public final class Fleet {
                 .anyMatch(summary -> !summary.membership().equals(Membership.NONE));
     }
 
+    /** Returns the number of other proxies whose current summary of a group has members. */
+    public long otherProxiesWithMembers(String groupId) {
+        return summaries.of(groupId).stream()
+                .filter(summary ->
+                        isCurrent(summary) && !summary.membership().members().isEmpty())
+                .count();
+    }
+
     /** Drops the former members of a group at this proxy, and the old summaries of the group. */
     public void forget(String groupId) {
         groups.remove(groupId);

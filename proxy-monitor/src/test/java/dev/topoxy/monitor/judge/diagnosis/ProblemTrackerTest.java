@@ -15,6 +15,7 @@ import dev.topoxy.monitor.testkit.Clocks;
 import dev.topoxy.monitor.testkit.ReportedMetrics;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -105,11 +106,13 @@ class ProblemTrackerTest {
     }
 
     @Test
-    void a_proxy_that_starts_late_knows_the_age_of_a_problem_and_adds_no_past_to_the_timeline() {
+    void a_proxy_that_starts_late_only_estimates_the_age_of_a_problem_and_adds_no_past_to_the_timeline() {
         now = START.plusSeconds(3_600);
         find(60, Kind.STOPPED);
 
-        assertThat(tracker.reported("shop")).extracting(Problem::since).containsExactly(START);
+        assertThat(tracker.reported("shop"))
+                .extracting(Problem::since, Problem::mayHaveBegunAt)
+                .containsExactly(tuple(START.plusSeconds(3_605), Optional.of(START)));
         assertThat(events()).extracting(TimelineEvent::time).containsExactly(START.plusSeconds(3_605));
     }
 

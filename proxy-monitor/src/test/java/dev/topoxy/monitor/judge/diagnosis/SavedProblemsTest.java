@@ -73,6 +73,7 @@ class SavedProblemsTest {
                 Optional.empty(),
                 Optional.empty(),
                 NOW,
+                Optional.empty(),
                 PROBLEM.location(),
                 Optional.of("echo hello"),
                 List.of(),

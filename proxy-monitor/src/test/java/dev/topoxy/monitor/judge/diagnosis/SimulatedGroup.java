@@ -206,6 +206,7 @@ public final class SimulatedGroup {
                 name,
                 now,
                 ObservedPeriod.until(now),
+                Optional.empty(),
                 new Membership(
                         known.members(),
                         known.rebalances(),

@@ -2,20 +2,30 @@ package dev.topoxy.monitor.judge.risk;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.topoxy.core.limit.HeapShare;
 import dev.topoxy.monitor.judge.diagnosis.Diagnosis;
 import dev.topoxy.monitor.judge.diagnosis.Problem;
 import dev.topoxy.monitor.model.application.Application;
+import dev.topoxy.monitor.observe.group.GroupRegistry;
 import dev.topoxy.monitor.observe.traffic.ClientRole;
 import dev.topoxy.monitor.observe.traffic.Failure;
 import dev.topoxy.monitor.observe.traffic.GroupErrors;
 import dev.topoxy.monitor.observe.traffic.Operation;
 import dev.topoxy.monitor.observe.traffic.Transactions;
+import dev.topoxy.monitor.share.checkpoint.Checkpoints;
+import dev.topoxy.monitor.share.fleet.Fleet;
+import dev.topoxy.monitor.share.fleet.Mode;
+import dev.topoxy.monitor.testkit.Clocks;
+import dev.topoxy.monitor.testkit.Fleets;
+import dev.topoxy.monitor.testkit.LastingRecords;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class SizeLimitsTest extends RiskFixture {
 
@@ -55,6 +65,7 @@ class SizeLimitsTest extends RiskFixture {
         Problem problem = tooLarge();
 
         assertThat(problem.evidence()).contains("32,768 bytes");
+        assertThat(problem.text()).as("the overview shows no command").doesNotContain("The command");
         assertThat(problem.command().orElseThrow()).endsWith("invoices --add-config max.message.bytes=1048588");
     }
 
@@ -72,6 +83,42 @@ class SizeLimitsTest extends RiskFixture {
         assertThat(problem.command()).isEmpty();
 
         assertThat(tooLarge(wallTime()).nextStep()).as("after another error").contains("Raise");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void a_restart_does_not_ask_for_a_raised_limit_again(boolean isRaisedWhileDown) {
+
+        LastingRecords store = LastingRecords.likeFiles(clock);
+        Instant lastError = NOW.minusSeconds(1);
+        brokers.configs.put("invoices", config("max.message.bytes=32768"));
+        Checkpoints checkpoints = restart(store);
+        tooLarge(lastError);
+        brokers.configs.put("invoices", config("max.message.bytes=1048588"));
+        if (!isRaisedWhileDown) {
+            time.advance(Duration.ofMinutes(1).toMillis());
+            tooLarge(lastError);
+            // What was said before the restart must not depend on another answer.
+            brokers.whyUnavailable = Optional.of("No credentials.");
+        }
+        checkpoints.close(List.of("shop"));
+
+        restart(store);
+
+        assertThat(tooLarge(lastError).text())
+                .contains("from 32,768 to 1,048,588 bytes")
+                .doesNotContain("Raise");
+    }
+
+    private Checkpoints restart(LastingRecords store) {
+        HeapShare share = HeapShare.unlimited();
+        Fleet alone = Fleets.of(new GroupRegistry(share, clock::nanoTime, clock));
+        Checkpoints checkpoints = new Checkpoints(alone, Mode.GATEWAY, share, Clocks.inline(clock));
+        checks = checks(Mode.GATEWAY, share);
+        checks.keepIn(checkpoints);
+        checkpoints.storeIn(Optional.of(store));
+        checkpoints.restore(List.of());
+        return checkpoints;
     }
 
     @Test

@@ -31,6 +31,8 @@ import org.apache.kafka.common.TopicPartition;
 import org.assertj.core.groups.Tuple;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Topics that are created again or cut off. Each step is one fact and one diagnosis, ten seconds after the last. */
 class LedgerTest {
@@ -42,6 +44,7 @@ class LedgerTest {
     private ObservedPartition input = ObservedPartition.unknown(new TopicPartition(INPUT, 0));
     private Instant now = Instant.parse("2026-01-05T14:00:00Z");
     private PositionHistory positionHistory = PositionHistory.EMPTY;
+    private Instant outdatedAt = Instant.EPOCH;
 
     @BeforeEach
     void run() {
@@ -68,7 +71,11 @@ class LedgerTest {
                 Optional.empty());
         GroupOffsets read = Offsets.group(new PartitionBuilder(input.name(), PartitionState.CURRENT).build());
         positionHistory = PositionHistoryUpdate.after(
-                positionHistory, GroupSituation.of(application, facts, new ClockReading(0, now)), read, 100);
+                positionHistory,
+                GroupSituation.of(application, facts, new ClockReading(0, now)),
+                read,
+                100,
+                outdatedAt);
         now = now.plusSeconds(10);
     }
 
@@ -137,6 +144,20 @@ class LedgerTest {
                 .filter(each -> each.topic().equals(INPUT))
                 .map(PartitionPosition::skippedAtStart)
                 .toList();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void records_that_are_read_again_are_not_counted_up_to_a_position_from_before_a_crash(boolean hasCrashed) {
+        trails.put(INPUT, new RecentReads(INPUT, 0, new Point(1_200, now), Optional.empty(), List.of()));
+        step();
+        outdatedAt = hasCrashed ? now : Instant.EPOCH;
+
+        begin(INPUT, 1_000, -1, false);
+
+        assertThat(positionHistory.breaks())
+                .extracting(OffsetBreak::records)
+                .isEqualTo(hasCrashed ? List.of() : List.of(200L));
     }
 
     @Test

@@ -28,6 +28,7 @@ import org.apache.kafka.common.message.StreamsGroupDescribeResponseData;
 import org.apache.kafka.common.message.StreamsGroupDescribeResponseData.DescribedGroup;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatResponseData;
+import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -118,6 +119,39 @@ class GroupMembersTest {
 
     private Rebalance last() {
         return group.view(now).rebalances().get(0);
+    }
+
+    /** Lets the broker reject a heartbeat of a member that it has removed, which then joins on the same connection. */
+    private void returnAfterRemoval(String member, String... active) {
+        TestClient client = new TestClient("shop-" + member + "-StreamThread-1-consumer", KafkaPrincipal.ANONYMOUS);
+        StreamsObserver connection = new StreamsObserver(new ConnectionId("c2"), event -> {
+            if (event instanceof MemberEvent.Accepted) {
+                record(event);
+            }
+        });
+        connection.observe(request(member), unchanged().setErrorCode(Errors.UNKNOWN_MEMBER_ID.code()), client);
+        connection.observe(request(member).setMemberEpoch(0), assigned(active), client);
+    }
+
+    @Test
+    void a_member_that_was_removed_before_the_proxy_started_has_come_back_after_an_unknown_time() {
+        returnAfterRemoval("a", "0_0");
+
+        assertThat(last().trigger()).isEqualTo(RebalanceTrigger.RETURNED);
+        assertThat(last().followsUnseenRemoval()).isTrue();
+        assertThat(group.wasFoundRunning()).isTrue();
+    }
+
+    @Test
+    void the_interruption_of_a_member_whose_removal_was_seen_is_known() {
+        join("a", "0_0");
+        pass(60);
+
+        returnAfterRemoval("a", "0_0");
+
+        assertThat(last().trigger()).isEqualTo(RebalanceTrigger.RETURNED);
+        assertThat(last().followsUnseenRemoval()).isFalse();
+        assertThat(group.wasFoundRunning()).isFalse();
     }
 
     @Test

@@ -128,7 +128,7 @@ class ProxyRestartTest {
 
         assertThat(kinds()).containsExactly(fault.kind);
         assertThat(age()).isCloseTo(age + relearning * fault.aging / 100, within(45L));
-        assertThat(world.problems().get(0).since())
+        assertThat(world.problems().get(0).estimatedStart())
                 .isBefore(restart)
                 .isCloseTo(world.now().minusSeconds(age()), within(5, ChronoUnit.SECONDS));
         assertThat(world.proxy
@@ -153,6 +153,40 @@ class ProxyRestartTest {
 
         world.restartProxy();
         world.run(120, () -> assertThat(kinds()).isEmpty());
+    }
+
+    @Test
+    void the_age_of_a_backlog_is_not_taken_for_the_time_of_a_stop_that_no_proxy_has_seen() {
+        useFileStore();
+        suffer(Fault.SLOW).crash();
+        Instant killedAt = world.now();
+
+        world.restartProxy();
+        world.secondsUntil(() -> kinds().contains(Kind.STOPPED));
+
+        Problem stop = world.problems().get(0);
+        assertThat(stop.since()).isAfterOrEqualTo(killedAt);
+        assertThat(stop.mayHaveBegunAt()).isPresent();
+
+        world.run(60);
+        world.restartProxy();
+        world.run(120);
+        assertThat(world.problems().get(0).since()).isEqualTo(stop.since());
+        assertThat(world.problems().get(0).mayHaveBegunAt()).isPresent();
+    }
+
+    @Test
+    void a_stop_soon_after_a_restart_has_its_own_time_and_not_that_of_the_backlog() {
+        useFileStore();
+        SimulatedConsumer consumer = suffer(Fault.SLOW);
+        world.restartProxy();
+        world.run(5);
+        consumer.stop();
+        Instant stoppedAt = world.now();
+
+        world.secondsUntil(() -> kinds().contains(Kind.STOPPED));
+
+        assertThat(world.problems().get(0).since()).isAfter(stoppedAt.minusSeconds(10));
     }
 
     @Test

@@ -81,6 +81,23 @@ class CheckpointsTest {
     }
 
     @Test
+    void a_downtime_has_a_start_only_if_the_proxy_has_recorded_its_end() {
+        Proxy first = gatewayWithShop().run(3_600);
+        Instant stoppedAt = time.instant();
+        first.checkpoints.close(first.counts.keySet());
+        time.advance(Duration.ofSeconds(65));
+
+        Instant restartedAt = time.instant();
+        Proxy second = new Proxy(Mode.GATEWAY).run(60);
+        assertThat(second.checkpoints.downtime("shop")).contains(new Downtime(Optional.of(stoppedAt), restartedAt));
+        assertThat(second.checkpoints.downtime("new")).isEmpty();
+
+        Instant afterCrash = time.instant();
+        assertThat(new Proxy(Mode.GATEWAY).run(5).checkpoints.downtime("shop"))
+                .contains(new Downtime(Optional.empty(), afterCrash));
+    }
+
+    @Test
     void what_does_not_change_is_only_written_often_enough_not_to_expire() {
         Proxy proxy = gatewayWithShop().run(3_600);
         assertThat(store.writes).isEqualTo(1);

@@ -164,8 +164,7 @@ final class JoinGroupObserver implements FieldObserver {
             return;
         }
         if (exchange.text(CLAIMED_MEMBER).isEmpty()) {
-            boolean wasMember =
-                    connection.acceptedAs(groupId).isPresent() || stated(exchange) == RebalanceTrigger.RETURNED;
+            boolean wasMember = connection.hasBeenMemberOf(groupId) || stated(exchange) == RebalanceTrigger.RETURNED;
             arrival = Optional.of(wasMember ? RebalanceTrigger.RETURNED : RebalanceTrigger.STARTED);
         }
         invited = error == Errors.MEMBER_ID_REQUIRED

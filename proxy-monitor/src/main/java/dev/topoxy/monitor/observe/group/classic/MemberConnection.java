@@ -55,6 +55,9 @@ final class MemberConnection {
     /** The member that the coordinator has last accepted. */
     private @Nullable Origin member;
 
+    /** Whether the coordinator has rejected a heartbeat of a member that it had removed, and accepted none since. */
+    private boolean wasRemoved;
+
     private boolean needsHandover;
     private Optional<Instant> nextProbe = Optional.empty();
 
@@ -88,8 +91,14 @@ final class MemberConnection {
         return Optional.ofNullable(member).filter(known -> known.groupId().equals(groupId));
     }
 
+    /** Returns whether the client has been a member of the group, if only before this connection was opened. */
+    boolean hasBeenMemberOf(String groupId) {
+        return wasRemoved || acceptedAs(groupId).isPresent();
+    }
+
     void accepted(Accepted event) {
         member = event.origin();
+        wasRemoved = false;
         groups.record(event);
     }
 
@@ -111,6 +120,7 @@ final class MemberConnection {
                 roster.askIfDue(origin.groupId(), epoch -> describe(origin.groupId(), epoch));
             }
         } else {
+            wasRemoved |= error == Errors.UNKNOWN_MEMBER_ID;
             rejected(origin, error);
         }
     }

@@ -270,6 +270,17 @@ class ClassicGroupsTest {
     }
 
     @Test
+    void an_old_client_that_was_removed_before_the_proxy_started_has_come_back() {
+        a.heartbeat(Errors.UNKNOWN_MEMBER_ID);
+        round(7, a.arrive("").gets("0_0"));
+
+        assertThat(shop().rebalances()).singleElement().satisfies(rebalance -> {
+            assertThat(rebalance.trigger()).isEqualTo(RebalanceTrigger.RETURNED);
+            assertThat(rebalance.followsUnseenRemoval()).isTrue();
+        });
+    }
+
+    @Test
     void the_probing_rebalance_of_an_old_client_is_recognised_without_a_reason() {
         Instant probe = now.plusSeconds(60);
         round(1, a.arrive("").gets(0, probe.toEpochMilli(), "0_0"), b.arrive("").gets());

@@ -154,10 +154,14 @@ final class SimulatedMember {
     }
 
     void heartbeat() {
+        heartbeat(Errors.NONE);
+    }
+
+    void heartbeat(Errors error) {
         HeartbeatRequestData request =
                 new HeartbeatRequestData().setGroupId(group).setMemberId(id).setGenerationId(generation);
 
-        connection.relay(request, 4).accept(new HeartbeatResponseData());
+        connection.relay(request, 4).accept(new HeartbeatResponseData().setErrorCode(error.code()));
     }
 
     void leave(String reason) {
