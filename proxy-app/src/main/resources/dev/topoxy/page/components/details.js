@@ -180,9 +180,14 @@ function useChangelog(cluster, app, topic) {
     return undefined;
   }
   const use = data?.uses.find(({application, role}) => application === app.application && role === 'changelog');
-  return use === undefined ? 'none known' : html`
+  if (use === undefined) {
+    return 'none known';
+  }
+  const isAssumed = data.partitions === undefined && use.source !== 'observed';
+  const doubt = data.missing ? ', which the brokers do not have' : isAssumed && ', if the store has one';
+  return html`
     <a class="link" href=${href({cluster, view: 'lineage', params: {node: 't:' + topic}})}><${Name} of=${topic} length=${300} /></a>${
-      data.partitions === undefined && use.source !== 'observed' && ', if the store has one'}`;
+      doubt}`;
 }
 
 function StoreDetails({shape, drawing, notes, app, cluster}) {
