@@ -7,6 +7,8 @@ import dev.topoxy.app.cli.Command;
 import dev.topoxy.app.cli.CommandException;
 import dev.topoxy.app.testkit.Browser;
 import dev.topoxy.app.testkit.FreePorts;
+import dev.topoxy.filters.client.LeaderQuery;
+import dev.topoxy.filters.description.store.DefaultFileStore;
 import dev.topoxy.filters.support.TaskQueue;
 import dev.topoxy.filters.testkit.Topologies;
 import dev.topoxy.monitor.Monitor;
@@ -110,7 +112,10 @@ class MonitoringOffIT {
                 objects.of(Monitor.class.getName()),
                 objects.of(offsets + ".FetchObserver"),
                 objects.of(offsets + ".ProduceObserver"),
-                objects.of(TaskQueue.class.getName()),
+                // These parts of the coordinator have one queue each.
+                objects.of(TaskQueue.class.getName())
+                        - objects.of(LeaderQuery.class.getName())
+                        - objects.of(DefaultFileStore.class.getName()),
                 objects.of(KafkaAdminClient.class.getName()));
     }
 
