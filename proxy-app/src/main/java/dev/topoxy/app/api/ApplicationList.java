@@ -129,10 +129,7 @@ public record ApplicationList(
             return new NewVersion(
                     JsonRecords.word(deployment.state()),
                     deployment.switchesProtocol(),
-                    cluster.groups()
-                            .summary(deployment.groupId())
-                            .map(stored -> stored.allVersions() + 1)
-                            .orElse(null),
+                    cluster.groups().numberOf(deployment).orElse(null),
                     deployment.since(),
                     deployment.deadline(),
                     Wait.of(deployment).orElse(null));

@@ -147,14 +147,14 @@ final class ClusterLookup {
 
     /**
      * Returns the topology version that a query parameter names, or empty if the parameter is absent. The parameter's
-     * value is the id of a version, its number, or the digest of a rejected or published version. The highest
-     * number plus 1 stands for the version that waits to be deployed.
+     * value is the id of a version, its number, or the digest of a version that has not run. The version that waits
+     * to be deployed has the number that it will get.
      */
     Optional<DescriptionVersion> version(AdminRequest request, String parameter, GroupDocument document) {
         return request.parameter(parameter)
                 .map(id -> document.allVersions().stream()
                         .filter(version -> version.id().toString().equals(id)
-                                || Integer.toString(document.number(version)).equals(id))
+                                || Integer.toString(version.number()).equals(id))
                         .findFirst()
                         .or(() -> Stream.concat(
                                         document.rejected().stream().map(RejectedVersion::version),
@@ -163,10 +163,10 @@ final class ClusterLookup {
                                 .findFirst())
                         .or(() -> groups(request)
                                 .deployment(document.groupId())
-                                .filter(waiting -> Integer.toString(
-                                                document.allVersions().size() + 1)
-                                        .equals(id))
-                                .flatMap(Deployment::description))
+                                .flatMap(Deployment::description)
+                                .filter(waiting -> waiting.digest().equals(id)
+                                        || Integer.toString(document.numberIfPushed(waiting.digest()))
+                                                .equals(id)))
                         .orElseThrow(() -> HttpException.notFound("The group has no description with this id or number."
                                 + historyHint(groups(request)))));
     }

@@ -1,5 +1,6 @@
 package dev.topoxy.app.api;
 
+import dev.topoxy.filters.description.store.DeploymentLog;
 import dev.topoxy.filters.description.store.DescriptionVersion;
 import dev.topoxy.filters.topology.diff.Consequence;
 import dev.topoxy.filters.topology.diff.NameChanges;
@@ -11,17 +12,20 @@ import dev.topoxy.filters.topology.diff.ResourceChanges;
 import dev.topoxy.filters.topology.diff.SubtopologyDiff;
 import dev.topoxy.filters.topology.diff.TopologyDiff;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The API response with the differences between two topology descriptions, and the consequences of deploying the
  * change, such as lost state.
  *
+ * @param deployment the deployment that is judged; null if the consequences are those of one that has not happened
  * @param partial true if only topics were compared, because one of the two versions has no description
  */
 record Diff(
         GroupHistory.Version from,
         GroupHistory.Version to,
+        GroupHistory.@Nullable Deployed deployment,
         boolean same,
         @Nullable Boolean partial,
         List<String> consequences,
@@ -33,11 +37,17 @@ record Diff(
         String text) {
 
     static Diff of(
-            String applicationId, TopologyDiff diff, DescriptionVersion from, DescriptionVersion to, boolean partial) {
+            String applicationId,
+            TopologyDiff diff,
+            DescriptionVersion from,
+            DescriptionVersion to,
+            Optional<DeploymentLog.Entry> deployment,
+            boolean partial) {
         ResourceChanges resources = diff.resources();
         return new Diff(
                 GroupHistory.Version.of(from),
                 GroupHistory.Version.of(to),
+                deployment.map(GroupHistory.Deployed::of).orElse(null),
                 diff.isEmpty(),
                 partial ? true : null,
                 diff.consequences().stream().map(Consequence::sentence).toList(),

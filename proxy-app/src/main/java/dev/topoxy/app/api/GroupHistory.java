@@ -2,6 +2,8 @@ package dev.topoxy.app.api;
 
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import dev.topoxy.app.json.JsonRecords;
+import dev.topoxy.filters.description.store.DeploymentKind;
+import dev.topoxy.filters.description.store.DeploymentLog;
 import dev.topoxy.filters.description.store.DescriptionVersion;
 import dev.topoxy.filters.description.store.DescriptionVersion.Origin;
 import dev.topoxy.filters.description.store.GroupDocument;
@@ -12,13 +14,15 @@ import org.jspecify.annotations.Nullable;
 /**
  * The API response with the versions of a group's topology, in three lists. {@code versions} has the versions that have
  * run, newest first. {@code rejected} has the versions that Topoxy has refused to deploy. {@code published} has the
- * versions that a user has uploaded, but that have not run yet.
+ * versions that a user has uploaded, but that have not run yet. {@code deployments} says when the versions
+ * replaced each other, newest first.
  */
 public record GroupHistory(
         String group,
         List<NumberedVersion> versions,
         List<Rejected> rejected,
-        @Nullable List<Version> published) {
+        @Nullable List<Version> published,
+        @Nullable List<Deployed> deployments) {
 
     /** A topology version and its sender: the group member that pushed it (KIP-1331), or the user who uploaded it. */
     public record Version(
@@ -59,9 +63,23 @@ public record GroupHistory(
         private static NumberedVersion of(GroupDocument document, DescriptionVersion version) {
             return new NumberedVersion(
                     Version.of(version),
-                    document.number(version),
-                    document.previous(version).map(document::number).orElse(null),
+                    version.number(),
+                    document.previous(version).map(DescriptionVersion::number).orElse(null),
                     version.hasReturned() ? version.firstStoredAt() : null);
+        }
+    }
+
+    /**
+     * A deployment.
+     *
+     * @param from the number of the version that was replaced; null if there was none, or if that is unknown
+     * @param to the number of the version that was deployed
+     */
+    public record Deployed(Instant time, @Nullable Integer from, int to, DeploymentKind kind) {
+
+        static Deployed of(DeploymentLog.Entry entry) {
+            return new Deployed(
+                    entry.time(), entry.from().orElse(null), entry.version().number(), entry.kind());
         }
     }
 
@@ -83,8 +101,11 @@ public record GroupHistory(
                         .map(each -> new Rejected(
                                 Version.of(each.version()),
                                 each.reason(),
-                                document.runningAt(each).map(document::number).orElse(null)))
+                                document.runningAt(each)
+                                        .map(DescriptionVersion::number)
+                                        .orElse(null)))
                         .toList(),
-                document.observed().published().stream().map(Version::of).toList());
+                document.observed().published().stream().map(Version::of).toList(),
+                document.deployments().entries().stream().map(Deployed::of).toList());
     }
 }

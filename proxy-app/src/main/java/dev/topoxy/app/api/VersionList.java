@@ -1,12 +1,15 @@
 package dev.topoxy.app.api;
 
 import dev.topoxy.filters.coordinator.version.GroupCatalog;
+import dev.topoxy.filters.description.store.DeploymentKind;
+import dev.topoxy.filters.description.store.DeploymentLog;
 import dev.topoxy.filters.description.store.DescriptionVersion;
 import dev.topoxy.filters.description.store.DescriptionVersion.Origin;
 import dev.topoxy.filters.description.store.GroupDocument;
 import dev.topoxy.filters.group.Protocol;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -21,7 +24,7 @@ public record VersionList(List<Entry> versions, boolean keepsEarlierVersions, Pa
     /** What happened to a version. */
     public enum Event {
         DEPLOYED,
-        /** The version ran again, after another one had replaced it. The history only has the last such time. */
+        /** The version ran again, after another one had replaced it. */
         RETURNED,
         REJECTED
     }
@@ -31,6 +34,8 @@ public record VersionList(List<Entry> versions, boolean keepsEarlierVersions, Pa
      *
      * @param time when Topoxy stored the version
      * @param number null for a rejected version
+     * @param from the number of the version that was replaced; null if there was none, or if that is unknown
+     * @param rollback true if the version has returned, and is older than the one that it replaced; otherwise null
      * @param id the value that selects the version in other requests
      * @param protocol the group protocol of the version's clients; null if its stored topics are damaged
      */
@@ -39,23 +44,35 @@ public record VersionList(List<Entry> versions, boolean keepsEarlierVersions, Pa
             Instant time,
             Event event,
             @Nullable Integer number,
+            @Nullable Integer from,
+            @Nullable Boolean rollback,
             String id,
             Origin origin,
             @Nullable Protocol protocol) {
 
-        private static Entry of(
-                String group,
-                Instant time,
-                Event event,
-                @Nullable Integer number,
-                String id,
-                DescriptionVersion version) {
+        private static Entry of(String group, DeploymentLog.Entry deployment) {
+            DescriptionVersion version = deployment.version();
             return new Entry(
                     group,
-                    time,
-                    event,
-                    number,
-                    id,
+                    deployment.time(),
+                    deployment.kind() == DeploymentKind.NEW ? Event.DEPLOYED : Event.RETURNED,
+                    version.number(),
+                    deployment.from().orElse(null),
+                    deployment.kind() == DeploymentKind.ROLLBACK ? true : null,
+                    version.id().toString(),
+                    version.origin(),
+                    protocolOf(version).orElse(null));
+        }
+
+        private static Entry ofRejected(String group, DescriptionVersion version) {
+            return new Entry(
+                    group,
+                    version.storedAt(),
+                    Event.REJECTED,
+                    null,
+                    null,
+                    null,
+                    version.digest(),
                     version.origin(),
                     protocolOf(version).orElse(null));
         }
@@ -77,19 +94,9 @@ public record VersionList(List<Entry> versions, boolean keepsEarlierVersions, Pa
     private static List<Entry> entries(GroupDocument document) {
         String group = document.groupId();
         List<Entry> entries = new ArrayList<>();
-        int number = 0;
-        for (DescriptionVersion each : document.byNumber()) {
-            number++;
-            String id = each.id().toString();
-            entries.add(Entry.of(group, each.firstStoredAt(), Event.DEPLOYED, number, id, each));
-            if (each.hasReturned()) {
-                entries.add(Entry.of(group, each.storedAt(), Event.RETURNED, number, id, each));
-            }
-        }
-        for (var rejection : document.rejected()) {
-            DescriptionVersion each = rejection.version();
-            entries.add(Entry.of(group, each.storedAt(), Event.REJECTED, null, each.digest(), each));
-        }
+        document.deployments().entries().forEach(each -> entries.add(Entry.of(group, each)));
+        Collections.reverse(entries);
+        document.rejected().forEach(each -> entries.add(Entry.ofRejected(group, each.version())));
         return entries;
     }
 }

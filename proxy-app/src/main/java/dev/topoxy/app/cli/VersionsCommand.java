@@ -105,7 +105,7 @@ final class VersionsCommand extends Command {
         for (Entry each : all) {
             text.add(ROW.formatted(
                     each.time().truncatedTo(ChronoUnit.SECONDS),
-                    JsonRecords.word(each.event()),
+                    Boolean.TRUE.equals(each.rollback()) ? "rollback" : JsonRecords.word(each.event()),
                     Objects.toString(each.number(), "-"),
                     JsonRecords.word(each.origin()),
                     each.protocol() == null ? "-" : JsonRecords.word(each.protocol()),

@@ -24,22 +24,31 @@ const STATES = {running: '', waiting: 'info', rejected: 'critical', published: '
 const SAME_TOPICS = {severity: 'good', title: 'No topics have changed'};
 
 /**
- * Returns the path of a comparison. An id can repeat when an earlier topology is deployed again with other steps. Rejected
- * and published versions in the history have no number.
+ * Returns the path of a comparison. The same two versions can have several deployments, each with its own consequences.
+ * Rejected and published versions in the history have no number.
  */
 function diffPath(group, from, to) {
-  return `${group}/diff?from=${from.number}&to=${to.number ?? to.digest}`;
+  return to.deployed?.from === from.number
+    ? `${group}/diff?deployment=${to.deployed.time}`
+    : `${group}/diff?from=${from.number}&to=${to.number ?? to.digest}`;
 }
 
 /**
- * Returns the time that stands for a version in an address, because numbers change when the oldest version is deleted. A
- * version that is not stored yet is the newest one, the default.
+ * Returns the time that stands for an entry in an address. A version that is not stored yet is the newest one, the
+ * default.
  */
-function addressOf({planned, storedAt, firstStoredAt}) {
-  return planned === undefined ? firstStoredAt ?? storedAt : undefined;
+function addressOf({planned, deployed, storedAt, firstStoredAt}) {
+  return planned === undefined ? deployed?.time ?? firstStoredAt ?? storedAt : undefined;
 }
 
-function titleOf({number, state}) {
+function isSameVersion(stored, entry) {
+  return entry?.deployed?.to === stored.number;
+}
+
+function titleOf({number, state, deployed}) {
+  if (deployed?.kind === 'rollback') {
+    return `What the rollback to version ${number} changes`;
+  }
   return `What ${number === undefined ? `the ${state} version` : 'version ' + number} changes`;
 }
 
@@ -54,9 +63,9 @@ function Summary({group, from, to}) {
  * Returns the version of a deployment that waits or has failed, in the form of a stored one, or undefined. It is stored
  * when it runs.
  */
-function plannedVersion({deployment, version}) {
+function plannedVersion({deployment}) {
   return deployment && {
-    number: deployment.version ?? (version?.number ?? 0) + 1,
+    number: deployment.version,
     storedAt: deployment.since,
     digest: deployment.digest,
     state: deployment.state === 'waiting' ? 'waiting' : 'rejected',
@@ -65,18 +74,31 @@ function plannedVersion({deployment, version}) {
   };
 }
 
+/** Returns an entry for each deployment, newest first: its version, with the time and the predecessor that it had then. */
+function deployedVersions(stored, deployments = []) {
+  return deployments.map(deployed => {
+    const version = stored.find(({number}) => number === deployed.to);
+    const isLatest = deployed.time === version.storedAt;
+    return {...version, deployed, isLatest, storedAt: deployed.time, previous: deployed.from ?? (isLatest ? version.previous : undefined)};
+  });
+}
+
 /**
- * Returns all entries of the history, newest first. A rejected version is above the one that was running, unless it is
- * still the planned one. Published versions that have not run yet are at the top.
+ * Returns all entries of the history, newest first. A rejected version is above the deployment that was running, unless it
+ * is still the planned one. Published versions that have not run yet are at the top.
  */
-function entries(planned, stored, {rejected: rejections = [], published = []} = {}) {
+function entries(planned, deployed, {rejected: rejections = [], published = []} = {}) {
   const rejected = rejections.map(({version, reason, running}) => ({...version, state: 'rejected', reason, running}))
     .filter(({digest}) => planned?.reason === undefined || digest !== planned.digest);
-  const rejectedBy = number => rejected.filter(({running}) => running === number);
+  const during = ({running, storedAt}) => {
+    const runs = deployed.filter(({number}) => number === running);
+    return runs.find(run => Date.parse(run.storedAt) <= Date.parse(storedAt)) ?? runs.at(-1);
+  };
+  const rejectedBy = run => rejected.filter(version => during(version) === run);
   return [
     ...planned === undefined ? [] : [planned],
     ...published.map(version => ({...version, state: 'published'})),
-    ...stored.flatMap(version => [...rejectedBy(version.number), version]),
+    ...deployed.flatMap(version => [...rejectedBy(version), version]),
     ...rejectedBy(undefined),
   ];
 }
@@ -91,23 +113,31 @@ function PlannedSummary({version: {state, principal, planned, reason}}) {
   return html`<p class="excerpt"><${Sentence} text=${text} /></p>`;
 }
 
+/** One line about where a deployment came from, unless that is simply the version before it. */
+function Arrival({deployed: {from, to, kind}, canCompare}) {
+  const source = from === undefined ? '' : ` from version ${from}`;
+  const text = {rollback: 'Rollback' + source, again: 'Deployed again' + source}[kind]
+    ?? (from === undefined ? !canCompare && 'First seen' : (!canCompare || from !== to - 1) && 'Deployed' + source);
+  return text && html`<p>${text}</p>`;
+}
+
 function History({versions, group, app, selected}) {
   const now = Date.parse(app.time);
   return html`
     <ol class="history">
       ${versions.map((version, i) => {
-        const state = version.state ?? (version.number === app.version?.number ? 'running' : '');
+        const state = version.state ?? (version.isLatest && version.number === app.version?.number ? 'running' : '');
         const previous = versions.find(each => each.state === undefined && each.number === version.previous);
         return html`
-          <li key=${state + version.storedAt} class=${state}>
+          <li key=${[state, version.number, version.storedAt].join()} class=${state}>
             <button type="button" aria-current=${version === selected ? 'true' : undefined}
                 onClick=${() => setParams({version: addressOf(version), from: undefined})}>
-              <span class="version">${version.number ?? html`<${Icon} name="close" />`}</span>
+              <span class="version">${version.number ?? (state === 'waiting' ? '?' : html`<${Icon} name="close" />`)}</span>
               <span class="when">${moment(version.storedAt, now)}${state !== '' && html` <span
                   class="chip ${STATES[state]}">${state}</span>`}</span>
-              ${version.state !== undefined ? html`<${PlannedSummary} version=${version} />`
-                : previous === undefined ? html`<p>First seen</p>`
-                  : i < SUMMARIES && html`<${Summary} group=${group} from=${previous} to=${version} />`}
+              ${version.state !== undefined ? html`<${PlannedSummary} version=${version} />` : html`
+                <${Arrival} deployed=${version.deployed} canCompare=${previous !== undefined} />
+                ${previous !== undefined && i < SUMMARIES && html`<${Summary} group=${group} from=${previous} to=${version} />`}`}
             </button>
           </li>`;
       })}
@@ -187,7 +217,7 @@ function Comparison({group, versions, from, to, app}) {
         compared with
         <select value=${addressOf(from)}
             onChange=${event => setParams({version: addressOf(to), from: event.target.value})}>
-          ${versions.filter(version => version !== to).map(version => html`<option
+          ${versions.filter(version => !isSameVersion(version, to)).map(version => html`<option
               value=${addressOf(version)}>version ${version.number}</option>`)}
         </select>
         <${Icon} name="chevronDown" />
@@ -227,14 +257,15 @@ export function Versions({cluster, app, params}) {
     && html`<${PublishButton} group=${group} application=${app.application} onPublished=${source.retry} />`;
   const missing = source.error?.status === 404;
   const stored = missing ? [] : source.data?.versions;
-  const all = stored && entries(planned, stored, source.data);
+  const deployed = stored && deployedVersions(stored, missing ? [] : source.data.deployments);
+  const all = stored && entries(planned, deployed, source.data);
   const addressed = source.data?.rejected.find(({version}) => version.storedAt === params.version)?.version;
-  const to = params.version === undefined ? planned ?? stored?.[0] ?? all?.[0]
+  const to = params.version === undefined ? planned ?? deployed?.[0] ?? all?.[0]
     : all?.find(version => addressOf(version) === params.version) ?? (addressed && planned);
-  const from = stored?.find(version => version !== to && addressOf(version) === params.from)
+  const from = stored?.find(version => !isSameVersion(version, to) && addressOf(version) === params.from)
     ?? stored?.find(({number}) => number === (to?.running ?? to?.previous))
     // A version that has run has only changed what ran before it.
-    ?? (stored?.includes(to) ? undefined : stored?.[0]);
+    ?? (deployed?.includes(to) ? undefined : stored?.[0]);
 
   async function showRest() {
     setParams({version: undefined, from: undefined});
@@ -269,6 +300,12 @@ export function Versions({cluster, app, params}) {
               ? html`<div class="card message"><h2>This version is no longer stored</h2>
                 <p>The history contains only the newest versions. Select one of them.</p></div>`
               : to.planned !== undefined && (from === undefined || !to.planned.described) ? html`<${PlannedComparison} version=${to} />`
+              : from === undefined && to.previous !== undefined
+                ? html`<div class="card message"><h2>Version ${to.previous} is no longer stored</h2>
+                    <p>Version ${to.number} replaced it, so this deployment cannot be compared any more.</p></div>`
+              : from === undefined && to.deployed !== undefined && to !== deployed.at(-1)
+                ? html`<div class="card message"><h2>The version before is unknown</h2>
+                    <p>The history does not say which version this deployment replaced.</p></div>`
               : from === undefined && stored.length > 1
                 ? html`<div class="card message"><h2>The earliest version</h2>
                     <p>The history has no version that ran before this one.</p></div>`

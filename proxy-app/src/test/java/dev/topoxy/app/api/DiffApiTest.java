@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.topoxy.app.testkit.Described;
+import dev.topoxy.filters.coordinator.version.GroupCatalog;
 import dev.topoxy.filters.deploy.Deployment;
 import dev.topoxy.filters.deploy.WaitReason;
 import dev.topoxy.filters.description.store.DescriptionVersion;
@@ -56,7 +57,11 @@ class DiffApiTest extends AbstractApiTest {
         assertThat(get(groupPath("g") + "/topology.txt").body()).contains("store-2");
         assertThat(get(groupPath("g") + "/topology.txt?version=3").body()).contains("store-3");
         assertThat(json(groupPath("g") + "/diff")).isEqualTo(json(groupPath("g") + "/diff?from=3&to=2"));
-        assertThat(json(groupPath("g") + "/diff?to=3")).isEqualTo(json(groupPath("g") + "/diff?from=2&to=3"));
+        assertThat(json(groupPath("g") + "/diff?to=3"))
+                .isEqualTo(json(groupPath("g") + "/diff?deployment="
+                        + versions.at("/1/storedAt").textValue()));
+        assertThat(json(groupPath("g") + "/diff?to=3").get("text"))
+                .isEqualTo(json(groupPath("g") + "/diff?from=2&to=3").get("text"));
         assertThat(get(groupPath("g") + "/diff.txt").body())
                 .contains("store-2 may come back with a gap", "store-3 will be removed")
                 .doesNotContain("start empty");
@@ -68,6 +73,67 @@ class DiffApiTest extends AbstractApiTest {
                         .asText())
                 .isEqualTo("store-3");
         assertThat(get(groupPath("g") + "/diff.txt?from=1&to=2").body()).contains("store-2 will start empty");
+    }
+
+    /** Pushes a description in a millisecond of its own, and returns the time of that deployment. */
+    private String deploy(int topology, String store) throws Exception {
+        push("g", new Uuid(1, topology), Described.small("in", "p", store, "out"));
+        long pushedMs = System.currentTimeMillis();
+        await().until(() -> System.currentTimeMillis() > pushedMs);
+        return json(groupPath("g") + "/history").at("/deployments/0/time").textValue();
+    }
+
+    @Test
+    void a_version_keeps_its_number_when_older_ones_are_dropped() throws Exception {
+        for (int version = 1; version <= 13; version++) {
+            deploy(version, "store-" + version);
+        }
+
+        assertThat(json(groupPath("g") + "/history").get("versions").findValuesAsText("number"))
+                .containsExactly("13", "12", "11", "10", "9", "8", "7", "6", "5", "4");
+        assertThat(get(groupPath("g") + "/topology.txt?version=6").body()).contains("store-6");
+        assertThat(get(groupPath("g") + "/topology.txt?version=3").statusCode()).isEqualTo(404);
+        assertThat(get(groupPath("g") + "/diff.txt").body()).contains("From: version 12,", "To:   version 13,");
+    }
+
+    @Test
+    void each_deployment_keeps_its_time_and_what_it_did_to_the_stores() throws Exception {
+        deploy(1, "old");
+        String first = deploy(2, "new");
+        String rollback = deploy(1, "old");
+        assertThat(get(groupPath("g") + "/diff.txt?from=1&to=2").body())
+                .as("what a deployment would do now")
+                .contains("new may come back with a gap");
+        String again = deploy(2, "new");
+
+        JsonNode deployments = json(groupPath("g") + "/history").get("deployments");
+        assertThat(deployments.findValuesAsText("kind")).containsExactly("again", "rollback", "new", "new");
+        assertThat(deployments.findValuesAsText("from")).containsExactly("1", "2", "1");
+        assertThat(deployments.findValuesAsText("time")).startsWith(again, rollback, first);
+        String diff = groupPath("g") + "/diff.txt?deployment=";
+        assertThat(get(diff + first).body()).contains("new will start empty").doesNotContain("gap");
+        assertThat(get(diff + rollback).body())
+                .contains("rollback at", "new will be removed", "old may come back with a gap")
+                .doesNotContain("are lost");
+        assertThat(get(diff + again).body()).contains("new may come back with a gap");
+        assertThat(get(diff + Instant.EPOCH).statusCode()).isEqualTo(404);
+        assertThat(get(diff + "yesterday").statusCode()).isEqualTo(400);
+    }
+
+    @Test
+    void a_store_still_came_back_after_the_version_that_had_filled_it_is_dropped() throws Exception {
+        deploy(1, "returning");
+        deploy(2, "other");
+        push("g", new Uuid(1, 3), Described.small("in", "changed", "returning", "out"));
+        String time =
+                json(groupPath("g") + "/history").at("/deployments/0/time").textValue();
+        for (int version = 4; version < 12; version++) {
+            deploy(version, "store-" + version);
+        }
+
+        assertThat(get(groupPath("g") + "/topology?version=1").statusCode()).isEqualTo(404);
+        assertThat(get(groupPath("g") + "/diff.txt?deployment=" + time).body())
+                .contains("returning may come back with a gap");
     }
 
     @Test
@@ -120,11 +186,8 @@ class DiffApiTest extends AbstractApiTest {
                 .isNotEqualTo(before);
     }
 
-    @Test
-    void a_version_that_waits_to_be_deployed_is_compared_by_its_number() throws Exception {
-        push("g", new Uuid(1, 1), Described.small("in", "p", "kept", "out"));
-        assertThat(get(groupPath("g") + "/drawing/diff?to=2").statusCode()).isEqualTo(404);
-        deployment = Optional.of(new Deployment(
+    private static Optional<Deployment> waiting(String store) {
+        return Optional.of(new Deployment(
                 "g",
                 Deployment.State.WAITING,
                 false,
@@ -138,7 +201,26 @@ class DiffApiTest extends AbstractApiTest {
                 Optional.empty(),
                 List.of(),
                 Optional.of(DescriptionVersion.pushed(
-                        ANONYMOUS_PUSH, Uuid.ZERO_UUID, Described.small("in", "p", "renamed", "out"), Instant.EPOCH))));
+                        ANONYMOUS_PUSH, Uuid.ZERO_UUID, Described.small("in", "p", store, "out"), Instant.EPOCH))));
+    }
+
+    @Test
+    void a_version_that_waits_to_return_has_the_number_that_it_had() throws Exception {
+        deploy(1, "first");
+        deploy(2, "second");
+
+        GroupCatalog catalog = model.applications().groups();
+        assertThat(catalog.numberOf(waiting("first").orElseThrow())).contains(1);
+        assertThat(catalog.numberOf(waiting("third").orElseThrow())).contains(3);
+        deployment = waiting("first");
+        assertThat(get(groupPath("g") + "/topology?version=3").statusCode()).isEqualTo(404);
+    }
+
+    @Test
+    void a_version_that_waits_to_be_deployed_is_compared_by_its_number() throws Exception {
+        push("g", new Uuid(1, 1), Described.small("in", "p", "kept", "out"));
+        assertThat(get(groupPath("g") + "/drawing/diff?to=2").statusCode()).isEqualTo(404);
+        deployment = waiting("renamed");
         JsonNode drawing = json(groupPath("g") + "/drawing/diff?to=2");
         assertThat(drawing.get("shapes").findValuesAsText("change")).contains("added", "removed");
         assertThat(get(groupPath("g") + "/diff.txt?from=1&to=2").body()).contains("LOSS: ", "renamed");

@@ -388,7 +388,8 @@ class PublishApiTest extends AbstractApiTest {
         for (String step : pasted.split(" ", -1)) {
             digests.put(step, publishRunning(OLD, text("in", step)));
         }
-        assertThat(versionEvents()).hasSizeGreaterThan(1);
+        List<String> shown = versionEvents();
+        assertThat(shown).hasSizeGreaterThan(1);
 
         for (int left = Collections.frequency(List.of(pasted.split(" ", -1)), "wrong"); left > 0; left--) {
             JsonNode result = MAPPER.readTree(
@@ -404,7 +405,10 @@ class PublishApiTest extends AbstractApiTest {
                 .containsExactly(started);
         assertThat(json("/api/v1/clusters/main/versions").findValuesAsText("event"))
                 .containsExactly("deployed");
-        assertThat(versionEvents()).containsExactly("Topoxy first saw version 1.");
+        assertThat(versionEvents())
+                .containsAll(shown)
+                .containsOnlyOnce("A published topology was withdrawn.")
+                .hasSize(shown.size() + 1);
     }
 
     /** With the same input, the pasted text is shown at once. With another, it waits for a deployment. */

@@ -115,7 +115,7 @@ class ReportCommandsTest extends AbstractApiTest {
                 .doesNotContain(" a\n");
         assertThat(run("versions", "a", "--since", all.at("/2/time").asText()))
                 .containsOnlyOnce("deployed")
-                .contains("returned");
+                .contains("rollback");
         assertThat(run("versions", "--since", "1d")).isEqualTo(run("versions", "--since", "2020-01-01"));
         assertThat(run("diff", "a", "--from", "1", "--to", all.at("/2/id").asText()))
                 .contains(seconds(all.at("/1/time")), seconds(all.at("/2/time")));

@@ -97,7 +97,7 @@ class CrashLoopIT {
                 Awaitility.await()
                         .untilAsserted(
                                 () -> assertThat(get("applications", "timeline").findValuesAsText("title"))
-                                        .contains("Version 2 returned."));
+                                        .contains("Version 3 was rolled back to version 2."));
                 assertThat(numbers()).containsExactly("2", "3", "1");
             }
 

@@ -135,7 +135,7 @@ class NewVersionInFleetTest {
         Applications shown = proxy.applications().orElseThrow();
         assertThat(shown.timeline("shop").orElseThrow().timeline().events())
                 .extracting(event -> event.account().title())
-                .contains("Version 2 started.");
+                .contains("Version 2 replaced version 1.");
         assertThat(shown.groups().current("shop").map(CurrentVersion::number)).contains(2);
         assertThat(shown.groups().topology("shop").orElseThrow().reads()).containsExactly("payments");
     }

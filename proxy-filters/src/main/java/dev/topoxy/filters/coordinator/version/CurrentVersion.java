@@ -1,28 +1,29 @@
 package dev.topoxy.filters.coordinator.version;
 
+import dev.topoxy.filters.description.store.DeploymentKind;
 import dev.topoxy.filters.description.store.DescriptionVersion;
 import dev.topoxy.filters.description.store.DescriptionVersion.Origin;
 import dev.topoxy.filters.description.store.GroupDocument;
 import dev.topoxy.filters.description.store.GroupSummary;
-import dev.topoxy.filters.description.store.GroupSummary.FirstRun;
-import dev.topoxy.filters.description.store.GroupSummary.FirstRuns;
+import dev.topoxy.filters.description.store.GroupSummary.Numbering;
 import java.time.Instant;
 import java.util.Optional;
-import java.util.function.Function;
 
 /**
  * Identifies the version in a group's stored topology history that is running, or that ran last. The version's origin
  * says how Topoxy learned of it: a client sent its description (pushed), a user uploaded the description through the
  * admin API (published), or a proxy saw its topics in the traffic (observed).
  *
+ * @param from the number of the version that it replaced; empty if there was none, or if that is unknown
  * @param storedAt when the version last became current
  * @param firstStoredAt when it entered the history
  */
-public record CurrentVersion(int number, Instant storedAt, Instant firstStoredAt, Origin origin) {
+public record CurrentVersion(
+        int number, Optional<Integer> from, Instant storedAt, Instant firstStoredAt, Origin origin) {
 
-    /** Returns whether the version became current again after another one had replaced it. */
-    public boolean hasReturned() {
-        return firstStoredAt.isBefore(storedAt);
+    /** Returns the kind of the deployment that made the version current. */
+    public DeploymentKind kind() {
+        return DeploymentKind.of(from, number, firstStoredAt.isBefore(storedAt));
     }
 
     /**
@@ -37,17 +38,16 @@ public record CurrentVersion(int number, Instant storedAt, Instant firstStoredAt
                 summary.observed().filter(each -> !runsPushed && each.storedAt().isAfter(summary.storedAt()));
         if (observed.isPresent()) {
             Origin origin = observed.get().published() ? Origin.PUBLISHED : Origin.OBSERVED;
-            return Optional.of(of(summary, FirstRuns::observed, observed.get().storedAt(), origin));
+            return Optional.of(of(observed.get().numbering(), observed.get().storedAt(), origin));
         }
         return summary.hasCurrent()
-                ? Optional.of(of(summary, FirstRuns::pushed, summary.storedAt(), Origin.PUSHED))
+                ? Optional.of(of(summary.numbering(), summary.storedAt(), Origin.PUSHED))
                 : Optional.empty();
     }
 
-    private static CurrentVersion of(
-            GroupSummary summary, Function<FirstRuns, FirstRun> which, Instant storedAt, Origin origin) {
-        FirstRun first = summary.firstRuns().map(which).orElseGet(() -> new FirstRun(summary.allVersions(), storedAt));
-        return new CurrentVersion(first.number(), storedAt, first.storedAt(), origin);
+    private static CurrentVersion of(Numbering numbering, Instant storedAt, Origin origin) {
+        Optional<Integer> from = Optional.of(numbering.from()).filter(number -> number > 0);
+        return new CurrentVersion(numbering.number(), from, storedAt, numbering.firstStoredAt(), origin);
     }
 
     /** Returns this version with its contents, from the group's stored history in which the version was found. */

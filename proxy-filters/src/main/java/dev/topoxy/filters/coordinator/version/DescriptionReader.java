@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
 import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription;
 import org.slf4j.LoggerFactory;
@@ -73,6 +74,16 @@ public final class DescriptionReader {
                 .orElse(Instant.MIN));
         cache.putEarlier(cluster, document.summary(), current, topics);
         return topics;
+    }
+
+    /** Returns {@link GroupDocument#numberIfPushed}, and only reads the document if that is not cached. */
+    Optional<Integer> numberIfPushed(GroupSummary stored, String digest, Supplier<Optional<GroupDocument>> read) {
+        return cache.findNumber(cluster, stored, digest)
+                .or(() -> read.get().map(document -> {
+                    int number = document.numberIfPushed(digest);
+                    cache.putNumber(cluster, document.summary(), digest, number);
+                    return number;
+                }));
     }
 
     private void add(DescriptionVersion version, EarlierTopics.Builder builder) {

@@ -309,6 +309,31 @@ public final class GroupCatalog {
         return shows(id) ? deployments.find(id) : Optional.empty();
     }
 
+    /**
+     * Returns the number that the version of a deployment has if it runs next. A version that has run before has the number
+     * that it had. Empty if that cannot be told. May block while the history is read.
+     */
+    public Optional<Integer> numberOf(Deployment deployment) {
+        Optional<String> digest = deployment.description().map(DescriptionVersion::digest);
+        return summary(deployment.groupId()).flatMap(stored -> {
+            if (digest.equals(Optional.of(stored.digest()))) {
+                return Optional.of(stored.numbering().number());
+            }
+            return stored.allVersions() <= 1
+                    ? Optional.of(stored.lastNumber() + 1)
+                    : digest.flatMap(known -> numberIfPushed(stored, known));
+        });
+    }
+
+    private Optional<Integer> numberIfPushed(GroupSummary stored, String digest) {
+        try {
+            return reader.numberIfPushed(
+                    stored, digest, () -> hasOutage() ? Optional.empty() : document(stored.groupId()));
+        } catch (DescriptionUnavailableException e) {
+            return Optional.empty();
+        }
+    }
+
     /** Returns the deployments of all groups that are waiting or have failed. Does not block. */
     public List<Deployment> deployments() {
         return deployments.all().stream().filter(each -> shows(each.groupId())).toList();

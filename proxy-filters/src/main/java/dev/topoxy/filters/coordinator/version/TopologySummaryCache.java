@@ -36,10 +36,14 @@ public final class TopologySummaryCache {
 
     private record Cached<T>(Revision revision, T value) {}
 
+    /** The number of a group's waiting version. It holds until another version gets a number, or becomes current. */
+    private record WaitingNumber(String digest, String pushedDigest, int lastNumber, int number) {}
+
     private final HeapShare share;
     private final Throttle throttle;
     private final BoundedMap<Key, Cached<TopologySummary>> summaries;
     private final BoundedMap<Key, Cached<EarlierTopics>> earlierTopics;
+    private final BoundedMap<Key, WaitingNumber> numbers;
 
     /**
      * Creates an empty cache. It may fill a quarter of {@code share}, the part of the heap that the admin API may use.
@@ -48,6 +52,7 @@ public final class TopologySummaryCache {
         this.share = share;
         this.throttle = throttle;
         this.summaries = new BoundedMap<>(share.part(CoordinatorHeapParts.TOPOLOGY_SUMMARIES));
+        this.numbers = new BoundedMap<>(share.part(CoordinatorHeapParts.TOPOLOGY_SUMMARIES));
         this.earlierTopics = new BoundedMap<>(share.part(CoordinatorHeapParts.TOPOLOGY_SUMMARIES));
     }
 
@@ -84,6 +89,19 @@ public final class TopologySummaryCache {
     void put(String cluster, GroupSummary stored, CurrentVersion current, TopologySummary summary) {
         summaries.put(
                 new Key(cluster, stored.groupId()), new Cached<>(Revision.of(stored, Optional.of(current)), summary));
+    }
+
+    Optional<Integer> findNumber(String cluster, GroupSummary stored, String digest) {
+        return Optional.ofNullable(numbers.use(new Key(cluster, stored.groupId())))
+                .filter(known ->
+                        known.equals(new WaitingNumber(digest, stored.digest(), stored.lastNumber(), known.number)))
+                .map(WaitingNumber::number);
+    }
+
+    void putNumber(String cluster, GroupSummary stored, String digest, int number) {
+        numbers.put(
+                new Key(cluster, stored.groupId()),
+                new WaitingNumber(digest, stored.digest(), stored.lastNumber(), number));
     }
 
     void putEarlier(String cluster, GroupSummary stored, Optional<CurrentVersion> current, EarlierTopics topics) {

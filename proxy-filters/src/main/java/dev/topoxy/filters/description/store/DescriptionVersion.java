@@ -2,6 +2,7 @@ package dev.topoxy.filters.description.store;
 
 import dev.topoxy.filters.topology.DescriptionDigest;
 import dev.topoxy.filters.topology.PartialTopology;
+import dev.topoxy.filters.topology.diff.StoresAndInputs;
 import dev.topoxy.plugin.PushContext;
 import dev.topoxy.plugin.TopologyDescriptionTooLargeException;
 import dev.topoxy.plugin.internal.DescriptionJsonFormat;
@@ -10,8 +11,11 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescription;
 import org.apache.kafka.server.authorizer.AuthorizableRequestContext;
@@ -28,7 +32,9 @@ import org.jspecify.annotations.Nullable;
  *     no longer exists.
  * @param topologyEpoch the epoch that the description was pushed for; -1 if unknown
  * @param storedAt the time at which this version last became the current one, with millisecond precision
- * @param firstStoredAt the time at which it entered the history, which decides its number
+ * @param firstStoredAt the time at which it entered the history
+ * @param number see {@link VersionNumbers}; 0 until the version is among those of a {@link GroupDocument} that have run
+ * @param deployments the occasions on which it became the current one, oldest first; see {@link DeploymentLog}
  * @param memberId the member that pushed the description, or a member that was running at the time; empty if unknown
  * @param clientId the client id of that member
  * @param principal the principal of that member, as text
@@ -45,6 +51,8 @@ public record DescriptionVersion(
         int topologyEpoch,
         Instant storedAt,
         Instant firstStoredAt,
+        int number,
+        List<StoredDeployment> deployments,
         String memberId,
         String clientId,
         String principal,
@@ -99,6 +107,8 @@ public record DescriptionVersion(
                 topologyEpoch,
                 storedAt,
                 storedAt,
+                VersionNumbers.NONE,
+                List.of(),
                 memberId,
                 clientId,
                 principal,
@@ -139,6 +149,8 @@ public record DescriptionVersion(
                 UNKNOWN_EPOCH,
                 now.truncatedTo(ChronoUnit.MILLIS),
                 now.truncatedTo(ChronoUnit.MILLIS),
+                VersionNumbers.NONE,
+                List.of(),
                 memberId,
                 "",
                 publisher,
@@ -166,6 +178,8 @@ public record DescriptionVersion(
                 UNKNOWN_EPOCH,
                 now.truncatedTo(ChronoUnit.MILLIS),
                 now.truncatedTo(ChronoUnit.MILLIS),
+                VersionNumbers.NONE,
+                List.of(),
                 memberId,
                 "",
                 published.map(DescriptionVersion::principal).orElse(""),
@@ -176,11 +190,14 @@ public record DescriptionVersion(
                 UnknownFields.NONE);
     }
 
-    /** Returns a stand-in for a version of which only the times were read. */
-    static DescriptionVersion ofTimes(Instant storedAt, Instant firstStoredAt) {
+    /** Returns a stand-in for a version of which only the times, the number and the deployments were read. */
+    static DescriptionVersion standIn(
+            Instant storedAt, Instant firstStoredAt, int number, List<StoredDeployment> deployments) {
         return new DescriptionVersion(
                         Uuid.ZERO_UUID, Uuid.ZERO_UUID, UNKNOWN_EPOCH, storedAt, "", "", "", "", NO_DESCRIPTION)
-                .withTimes(storedAt, firstStoredAt);
+                .withTimes(storedAt, firstStoredAt)
+                .withNumber(number)
+                .withDeployments(deployments);
     }
 
     /** Returns whether this version became current again after another one had replaced it. */
@@ -188,19 +205,85 @@ public record DescriptionVersion(
         return firstStoredAt.isBefore(storedAt);
     }
 
-    /** Returns this version with the times and the unknown fields of the earlier entry that it replaces. */
+    /** Returns this version with the times, the number, the deployments and the unknown fields of the entry that it replaces. */
     DescriptionVersion replacing(DescriptionVersion earlier) {
-        return copy(id, earlier.storedAt, earlier.firstStoredAt, packed, earlier.unknown);
+        // If more is known of the running version, other stores may turn out to have a past.
+        boolean isRevised = !digest.equals(earlier.digest) || !topics.equals(earlier.topics);
+        return copy(id, earlier.storedAt, earlier.firstStoredAt, packed, earlier.unknown)
+                .with(
+                        earlier.number,
+                        earlier.deployments.stream()
+                                .map(each -> isRevised && each.time().equals(earlier.storedAt)
+                                        ? each.withEarlierRuns(Optional.empty())
+                                        : each)
+                                .toList());
     }
 
     /** Returns this version as the return of an earlier entry. It keeps that entry's id if the topology is the same. */
     DescriptionVersion asReturnOf(DescriptionVersion earlier) {
         return copy(
-                !hasReturned() && baseId.equals(earlier.baseId) ? earlier.id : id,
+                        !hasReturned() && baseId.equals(earlier.baseId) ? earlier.id : id,
+                        storedAt,
+                        firstStoredAt.isBefore(earlier.firstStoredAt) ? firstStoredAt : earlier.firstStoredAt,
+                        earlier.fullerJson(this),
+                        unknown.mergedWith(earlier.unknown))
+                .with(
+                        earlier.number == VersionNumbers.NONE ? number : earlier.number,
+                        union(earlier.deployments, deployments));
+    }
+
+    /** Returns the deployments of both lists, oldest first. Of two with the same time, that of the first list stays. */
+    private static List<StoredDeployment> union(List<StoredDeployment> preferred, List<StoredDeployment> others) {
+        Map<Instant, StoredDeployment> byTime = new TreeMap<>();
+        Stream.concat(preferred.stream(), others.stream()).forEach(each -> byTime.putIfAbsent(each.time(), each));
+        return List.copyOf(byTime.values());
+    }
+
+    /** Returns whether both are the same version of a history, perhaps as two proxies have stored it. */
+    boolean isSameEntry(DescriptionVersion other) {
+        return (origin == Origin.PUSHED || other.origin == Origin.PUSHED)
+                ? origin == other.origin && digest.equals(other.digest)
+                : id.equals(other.id) || firstStoredAt.equals(other.firstStoredAt);
+    }
+
+    boolean wasDeployedAt(Instant time) {
+        return deploymentAt(time).isPresent();
+    }
+
+    Optional<StoredDeployment> deploymentAt(Instant time) {
+        return deployments.stream().filter(each -> each.time().equals(time)).findFirst();
+    }
+
+    /** Returns this version with a further deployment, which replaces one with the same time. */
+    DescriptionVersion with(StoredDeployment deployment) {
+        return withDeployments(union(List.of(deployment), deployments));
+    }
+
+    DescriptionVersion withNumber(int newNumber) {
+        return with(newNumber, deployments);
+    }
+
+    DescriptionVersion withDeployments(List<StoredDeployment> newDeployments) {
+        return with(number, newDeployments);
+    }
+
+    private DescriptionVersion with(int newNumber, List<StoredDeployment> newDeployments) {
+        return new DescriptionVersion(
+                id,
+                baseId,
+                topologyEpoch,
                 storedAt,
-                firstStoredAt.isBefore(earlier.firstStoredAt) ? firstStoredAt : earlier.firstStoredAt,
-                earlier.fullerJson(this),
-                unknown.mergedWith(earlier.unknown));
+                firstStoredAt,
+                newNumber,
+                List.copyOf(newDeployments),
+                memberId,
+                clientId,
+                principal,
+                digest,
+                packed,
+                origin,
+                topics,
+                unknown);
     }
 
     DescriptionVersion withTimes(Instant newStoredAt, Instant newFirstStoredAt) {
@@ -215,6 +298,8 @@ public record DescriptionVersion(
                 topologyEpoch,
                 newStoredAt,
                 newFirstStoredAt,
+                number,
+                deployments,
                 memberId,
                 clientId,
                 principal,
@@ -254,6 +339,8 @@ public record DescriptionVersion(
                 other.topologyEpoch,
                 storedAt,
                 firstStoredAt,
+                number,
+                deployments,
                 memberId,
                 clientId,
                 principal,
@@ -290,6 +377,8 @@ public record DescriptionVersion(
                 topologyEpoch,
                 storedAt,
                 firstStoredAt,
+                number,
+                deployments,
                 memberId,
                 clientId,
                 principal,
@@ -312,6 +401,17 @@ public record DescriptionVersion(
         } catch (DamagedDocumentException e) {
             throw new IllegalStateException(e);
         }
+    }
+
+    /** Returns the stores and inputs of this version. They are unknown if it is damaged, or too large for this proxy. */
+    StoresAndInputs storesAndInputs(String groupId) {
+        Optional<StreamsGroupTopologyDescription> description;
+        try {
+            description = origin == Origin.OBSERVED ? Optional.empty() : Optional.of(unpack());
+        } catch (DamagedDocumentException | TopologyDescriptionTooLargeException e) {
+            description = Optional.empty();
+        }
+        return StoresAndInputs.of(groupId, description, partialTopology());
     }
 
     /** Like {@link #description}, but throws a checked exception if the description was altered. */

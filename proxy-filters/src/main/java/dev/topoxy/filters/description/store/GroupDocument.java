@@ -1,8 +1,11 @@
 package dev.topoxy.filters.description.store;
 
+import dev.topoxy.filters.description.store.DescriptionVersion.Origin;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -30,6 +33,7 @@ import org.apache.kafka.common.Uuid;
  *     versions are dropped before any of {@code versions}.
  * @param observed the versions that Topoxy has seen running without a push, or that users have published through the
  *     API
+ * @param lastNumber the highest number that a version has had, see {@link VersionNumbers}
  * @param unknown the JSON fields that a later Topoxy release has written, and this release does not know
  */
 public record GroupDocument(
@@ -38,23 +42,29 @@ public record GroupDocument(
         List<DescriptionVersion> versions,
         List<RejectedVersion> rejected,
         ObservedHistory observed,
+        int lastNumber,
         UnknownFields unknown) {
 
     /** Maximum number of rejected versions. */
     static final int MAX_REJECTED = 3;
 
+    /** Gives a number and a deployment to each version that has run and lacks them. */
     public GroupDocument {
-        versions = List.copyOf(versions);
         rejected = List.copyOf(rejected);
         if (versions.isEmpty()) {
             throw new IllegalArgumentException("a document needs at least one version");
         }
+        List<DescriptionVersion> all =
+                DeploymentLog.completed(VersionNumbers.assigned(allOf(versions, observed), lastNumber));
+        versions = pushedOf(all, versions);
+        observed = observedOf(all, observed);
+        lastNumber = Math.max(lastNumber, VersionNumbers.highest(all));
     }
 
     /** Creates a document with only versions that clients have pushed. */
     public GroupDocument(
             String groupId, Instant lastSeen, List<DescriptionVersion> versions, List<RejectedVersion> rejected) {
-        this(groupId, lastSeen, versions, rejected, ObservedHistory.NONE, UnknownFields.NONE);
+        this(groupId, lastSeen, versions, rejected, ObservedHistory.NONE, VersionNumbers.NONE, UnknownFields.NONE);
     }
 
     /** Creates a document without rejected versions. */
@@ -69,6 +79,10 @@ public record GroupDocument(
 
     /** Returns the versions that have run, whether they were pushed or observed, newest first. */
     public List<DescriptionVersion> allVersions() {
+        return allOf(versions, observed);
+    }
+
+    private static List<DescriptionVersion> allOf(List<DescriptionVersion> versions, ObservedHistory observed) {
         List<DescriptionVersion> all = new ArrayList<>(versions);
         all.removeIf(DescriptionVersion::isPlaceholder);
         int at = 0;
@@ -79,6 +93,34 @@ public record GroupDocument(
             all.add(at++, version);
         }
         return all;
+    }
+
+    /** Returns the pushed ones of all versions, with the placeholders of their former list. */
+    private static List<DescriptionVersion> pushedOf(List<DescriptionVersion> all, List<DescriptionVersion> former) {
+        Iterator<DescriptionVersion> pushed =
+                all.stream().filter(each -> each.origin() == Origin.PUSHED).iterator();
+        return former.stream()
+                .map(each -> each.isPlaceholder() ? each : pushed.next())
+                .toList();
+    }
+
+    private static ObservedHistory observedOf(List<DescriptionVersion> all, ObservedHistory former) {
+        return new ObservedHistory(
+                former.changedAt(),
+                all.stream().filter(each -> each.origin() != Origin.PUSHED).toList(),
+                former.published());
+    }
+
+    /** Returns the document with each of {@link #allVersions} replaced by the entry at the same index. */
+    private GroupDocument withAll(List<DescriptionVersion> all, int newLastNumber) {
+        return new GroupDocument(
+                groupId,
+                lastSeen,
+                pushedOf(all, versions),
+                rejected,
+                observedOf(all, observed),
+                newLastNumber,
+                unknown);
     }
 
     /** Returns the digests of the descriptions that members have pushed. */
@@ -96,41 +138,38 @@ public record GroupDocument(
                 && unknown.equals(UnknownFields.NONE);
     }
 
+    /** Returns the version with a number, if the history still has it. */
+    public Optional<DescriptionVersion> numbered(int number) {
+        return allVersions().stream().filter(each -> each.number() == number).findFirst();
+    }
+
+    /** Returns the number that a description has if it is pushed next: the one that it had, or else the next one. */
+    public int numberIfPushed(String digest) {
+        return versions.stream()
+                .filter(each -> !each.isPlaceholder() && each.digest().equals(digest))
+                .mapToInt(DescriptionVersion::number)
+                .min()
+                .orElse(lastNumber + 1);
+    }
+
+    public DeploymentLog deployments() {
+        return DeploymentLog.of(allVersions());
+    }
+
     /**
-     * Returns whether the history proves that no version became current at a time, because one without a push ran
-     * throughout. That is so at the former start of a description that was withdrawn.
+     * Returns the last stored version that ran before the latest deployment of the given one. For a version that has not
+     * run, that is the newest one.
      */
-    public boolean refutesStartAt(Instant time) {
-        return time.isAfter(current().storedAt())
-                && observed.versions().stream().anyMatch(each -> each.storedAt().isBefore(time))
-                && allVersions().stream()
-                        .noneMatch(each -> !time.isBefore(each.firstStoredAt()) && !time.isAfter(each.storedAt()));
-    }
-
-    /** Returns {@link #allVersions} in the order of their numbers. */
-    public List<DescriptionVersion> byNumber() {
-        return VersionLists.byNumber(allVersions());
-    }
-
-    /** Returns the number of a version that has run, from 1. Returns 0 for any other version. */
-    public int number(DescriptionVersion version) {
-        return byNumber().indexOf(version) + 1;
-    }
-
-    /** Returns the version that ran before the given one. For a version that has not run, that is the newest one. */
     public Optional<DescriptionVersion> previous(DescriptionVersion version) {
         List<DescriptionVersion> all = allVersions();
         int index = all.indexOf(version);
-        return index < 0 ? all.stream().findFirst() : VersionLists.previous(all, index);
-    }
-
-    /**
-     * Returns the versions that had run when the given one last became current, starting with the latest. Returns none
-     * for a version that has not run.
-     */
-    public List<DescriptionVersion> runBefore(DescriptionVersion version) {
-        List<DescriptionVersion> all = allVersions();
-        return all.contains(version) ? VersionLists.runBefore(all, all.indexOf(version)) : List.of();
+        if (index < 0) {
+            return all.stream().findFirst();
+        }
+        return version.deploymentAt(version.storedAt())
+                .flatMap(StoredDeployment::from)
+                .flatMap(this::numbered)
+                .or(() -> VersionLists.previous(all, index));
     }
 
     /** Returns the pushed version that became current last. */
@@ -186,16 +225,30 @@ public record GroupDocument(
     }
 
     private GroupDocument withOnly(List<DescriptionVersion> newVersions, List<RejectedVersion> newRejected) {
-        return new GroupDocument(groupId, lastSeen, newVersions, newRejected, observed, unknown);
+        return new GroupDocument(groupId, lastSeen, newVersions, newRejected, observed, lastNumber, unknown);
     }
 
+    /** Returns the document after a version was seen or a description was published or withdrawn. */
     GroupDocument with(ObservedHistory changed) {
-        return withHistory(versions, changed);
+        GroupDocument after = withHistory(versions, changed);
+        return after.withAll(DeploymentLog.corrected(allVersions(), after.allVersions()), after.lastNumber);
+    }
+
+    /** Records what the newest deployment has found in its stores. Call this before old versions are dropped. */
+    GroupDocument withPastOfNewestDeployment() {
+        return withAll(DeploymentLog.withPastOfNewest(groupId, allVersions()), lastNumber);
+    }
+
+    /** Returns the document with at most these numbers of pushed and of other versions, and limited deployments. */
+    GroupDocument keeping(int pushed, int unpushed) {
+        GroupDocument shorter = withHistory(versions.stream().limit(pushed).toList(), observed.limited(unpushed));
+        return shorter.withAll(
+                shorter.allVersions().stream().map(DeploymentLog::limited).toList(), lastNumber);
     }
 
     private GroupDocument withHistory(List<DescriptionVersion> pushed, ObservedHistory unpushed) {
-        var changed = new GroupDocument(groupId, lastSeen, pushed, List.of(), unpushed, unknown);
-        return changed.withOnly(pushed, rejectedFor(changed));
+        var changed = new GroupDocument(groupId, lastSeen, pushed, List.of(), unpushed, lastNumber, unknown);
+        return changed.withOnly(changed.versions, rejectedFor(changed));
     }
 
     /** Returns the newest entries of two lists of rejected versions. Each description appears only once. */
@@ -223,8 +276,7 @@ public record GroupDocument(
         } else {
             after = VersionLists.withCurrent(version, after);
         }
-        return withHistory(after.subList(0, Math.min(keep, after.size())), observed)
-                .seen(version.storedAt());
+        return withHistory(after, observed).keeping(keep, observed.length()).seen(version.storedAt());
     }
 
     /**
@@ -242,22 +294,51 @@ public record GroupDocument(
      * versions of both, each once.
      *
      * <p>The newest version of this document stays the newest. The exception is a version that the earlier document had
-     * already replaced: the newest version of the earlier document then stays the newest.
+     * already replaced: the newest version of the earlier document then stays the newest. The versions of the earlier
+     * document keep their numbers.
      *
      * @param keep the maximum number of versions in the result; ignored if this document already has more
      */
     public GroupDocument mergedWith(GroupDocument earlier, int keep) {
-        List<DescriptionVersion> pushed = pushedWith(earlier).stream()
-                .limit(Math.max(keep, versions.size()))
-                .toList();
+        return numberedAfter(earlier).joinedWith(earlier, keep);
+    }
+
+    /** Like {@link #mergedWith}, for two documents of which one is already {@link #numberedAfter} the other. */
+    public GroupDocument joinedWith(GroupDocument earlier, int keep) {
         var merged = new GroupDocument(
-                groupId,
-                later(lastSeen, earlier.lastSeen),
-                pushed,
-                List.of(),
-                observed.mergedWith(earlier.observed).limited(Math.max(keep, observed.length())),
-                unknown.mergedWith(earlier.unknown));
-        return merged.withOnly(pushed, newestOf(earlier.rejectedFor(merged), rejectedFor(merged)));
+                        groupId,
+                        later(lastSeen, earlier.lastSeen),
+                        pushedWith(earlier),
+                        List.of(),
+                        observed.mergedWith(earlier.observed),
+                        Math.max(lastNumber, earlier.lastNumber),
+                        unknown.mergedWith(earlier.unknown))
+                .keeping(Math.max(keep, versions.size()), Math.max(keep, observed.length()));
+        return merged.withOnly(merged.versions, newestOf(earlier.rejectedFor(merged), rejectedFor(merged)));
+    }
+
+    /** Returns this document with numbers that agree with those of another document of the group. */
+    public GroupDocument numberedAfter(GroupDocument earlier) {
+        List<DescriptionVersion> own = allVersions();
+        List<DescriptionVersion> others = earlier.allVersions();
+        int lastOfGone = numbered(lastNumber).isPresent() ? VersionNumbers.NONE : lastNumber;
+        GroupDocument renumbered = withAll(
+                own.stream()
+                        .map(each -> VersionNumbers.yielding(each, lastNumber, others, earlier.lastNumber))
+                        .toList(),
+                Math.max(lastOfGone, earlier.lastNumber));
+        List<DescriptionVersion> all = renumbered.allVersions();
+        Map<Integer, Integer> newNumbers = new HashMap<>();
+        for (int i = 0; i < own.size(); i++) {
+            newNumbers.put(own.get(i).number(), all.get(i).number());
+        }
+        return withAll(
+                all.stream()
+                        .map(version -> version.withDeployments(version.deployments().stream()
+                                .map(each -> each.renumbered(newNumbers))
+                                .toList()))
+                        .toList(),
+                renumbered.lastNumber);
     }
 
     private List<DescriptionVersion> pushedWith(GroupDocument earlier) {
@@ -275,7 +356,7 @@ public record GroupDocument(
             boolean isSameStart =
                     version.digest().equals(newer.digest()) && !version.hasReturned() && !newer.hasReturned();
             if (!isSameStart) {
-                merged.add(version);
+                merged.add(withoutSameReturn(version, newer));
             } else if (version.storedAt().isBefore(newer.storedAt())) {
                 merged.set(merged.size() - 1, version.withIdsOf(newer));
             }
@@ -283,13 +364,32 @@ public record GroupDocument(
         return VersionLists.distinct(merged, DescriptionVersion::digest);
     }
 
-    /** Returns whether both documents have the same versions in the same order, whoever has pushed them, and when. */
+    /** Drops the last deployment of a version if its neighbor in a merge is another writer's record of that deployment. */
+    private static DescriptionVersion withoutSameReturn(DescriptionVersion version, DescriptionVersion newer) {
+        boolean isSame = version.digest().equals(newer.digest())
+                && !newer.wasDeployedAt(version.storedAt())
+                && !version.wasDeployedAt(newer.storedAt());
+        return isSame
+                ? version.withDeployments(version.deployments().stream()
+                        .filter(each -> !each.time().equals(version.storedAt()))
+                        .toList())
+                : version;
+    }
+
+    /** Returns whether both documents have the same versions and deployments in the same order, whoever has pushed them, and when. */
     public boolean hasSameVersionsAs(GroupDocument other) {
         return digests(versions).equals(digests(other.versions))
-                && digests(byNumber()).equals(digests(other.byNumber()))
+                && numbers().equals(other.numbers())
+                && lastNumber == other.lastNumber
                 && current().baseId().equals(other.current().baseId())
                 && rejected.equals(other.rejected)
                 && observed.equals(other.observed);
+    }
+
+    private List<Integer> numbers() {
+        return deployments().entries().stream()
+                .map(each -> each.version().number())
+                .toList();
     }
 
     private static List<String> digests(List<DescriptionVersion> versions) {
@@ -306,7 +406,7 @@ public record GroupDocument(
             return withOnly(versions, rejected.subList(0, rejected.size() - 1));
         }
         if (!observed.isEmpty()) {
-            return with(observed.limited(observed.length() - 1));
+            return withHistory(versions, observed.limited(observed.length() - 1));
         }
         int rest = versions.size() - Math.max(1, versions.size() / 4);
         return withOnly(versions.subList(0, Math.max(1, rest)), List.of());
@@ -346,12 +446,12 @@ public record GroupDocument(
 
     /** Returns the document of a group that was alive at the given time. */
     public GroupDocument seen(Instant when) {
-        return new GroupDocument(groupId, later(lastSeen, when), versions, rejected, observed, unknown);
+        return new GroupDocument(groupId, later(lastSeen, when), versions, rejected, observed, lastNumber, unknown);
     }
 
     /** Returns the ids and times that a description store keeps in memory for this document. */
     public GroupSummary summary() {
-
+        List<DescriptionVersion> byFirstRun = VersionLists.inOrderOfFirstRuns(allVersions());
         return new GroupSummary(
                 groupId,
                 lastSeen,
@@ -362,19 +462,9 @@ public record GroupDocument(
                 (int) versions.stream()
                         .filter(version -> !version.isPlaceholder())
                         .count(),
-                GroupSummary.Observed.of(observed),
-                firstRuns());
-    }
-
-    private Optional<GroupSummary.FirstRuns> firstRuns() {
-        DescriptionVersion unpushed = observed.newest().orElse(DescriptionVersion.PLACEHOLDER);
-        return VersionLists.mayHaveReturns(allVersions())
-                ? Optional.of(new GroupSummary.FirstRuns(firstRun(current()), firstRun(unpushed)))
-                : Optional.empty();
-    }
-
-    private GroupSummary.FirstRun firstRun(DescriptionVersion version) {
-        return new GroupSummary.FirstRun(number(version), version.firstStoredAt());
+                GroupSummary.Numbering.of(current(), byFirstRun),
+                GroupSummary.Observed.of(observed, byFirstRun),
+                lastNumber);
     }
 
     private static Instant later(Instant one, Instant other) {

@@ -51,6 +51,12 @@ public final class GroupDocumentJson {
     static final String EPOCH = "topologyEpoch";
     static final String STORED_AT = "storedAt";
     static final String FIRST_STORED_AT = "firstStoredAt";
+    static final String NUMBER = "number";
+    static final String LAST_NUMBER = "lastNumber";
+    static final String DEPLOYMENTS = "deployments";
+    static final String TIME = "time";
+    static final String FROM = "from";
+    static final String EARLIER_RUNS = "earlierRuns";
     static final String MEMBER_ID = "memberId";
     static final String CLIENT_ID = "clientId";
     static final String PRINCIPAL = "principal";
@@ -75,8 +81,17 @@ public final class GroupDocumentJson {
 
     /** Returns false if no version of the document has returned, without parsing it. */
     public static boolean mayHaveReturns(byte[] json) {
-        byte[] field = FIRST_STORED_AT.getBytes(StandardCharsets.UTF_8);
-        return ByteBufUtil.indexOf(Unpooled.wrappedBuffer(field), Unpooled.wrappedBuffer(json)) >= 0;
+        return contains(json, FIRST_STORED_AT);
+    }
+
+    /** Returns whether a release that stores the numbers of versions has ever written the document, without parsing it. */
+    public static boolean hasStoredNumbers(byte[] json) {
+        return contains(json, '"' + LAST_NUMBER + "\":");
+    }
+
+    private static boolean contains(byte[] json, String text) {
+        byte[] wanted = text.getBytes(StandardCharsets.UTF_8);
+        return ByteBufUtil.indexOf(Unpooled.wrappedBuffer(wanted), Unpooled.wrappedBuffer(json)) >= 0;
     }
 
     /** Returns the document as JSON in UTF-8. */
@@ -127,6 +142,9 @@ public final class GroupDocumentJson {
             writeVersions(OBSERVED, document.observed().versions(), json);
             writeVersions(PUBLISHED, document.observed().published(), json);
         }
+        if (document.lastNumber() != VersionNumbers.NONE) {
+            json.writeNumberField(LAST_NUMBER, document.lastNumber());
+        }
         document.unknown().write(json);
         json.writeEndObject();
     }
@@ -162,7 +180,29 @@ public final class GroupDocumentJson {
             json.writeFieldName(TOPICS);
             version.topics().get().copyTo(json);
         }
+        if (version.number() != VersionNumbers.NONE) {
+            json.writeNumberField(NUMBER, version.number());
+            json.writeArrayFieldStart(DEPLOYMENTS);
+            for (StoredDeployment deployment : version.deployments()) {
+                write(deployment, json);
+            }
+            json.writeEndArray();
+        }
         version.unknown().write(json);
+    }
+
+    private static void write(StoredDeployment deployment, JsonGenerator json) throws IOException {
+        json.writeStartObject();
+        json.writeStringField(TIME, deployment.time().toString());
+        if (deployment.from().isPresent()) {
+            json.writeNumberField(FROM, deployment.from().get());
+        }
+        if (deployment.earlierRuns().isPresent()) {
+            json.writeFieldName(EARLIER_RUNS);
+            deployment.earlierRuns().get().copyTo(json);
+        }
+        deployment.unknown().write(json);
+        json.writeEndObject();
     }
 
     /** Reads a document with all its versions, see {@link #read(InputStream, int)}. */

@@ -2,16 +2,21 @@ package dev.topoxy.filters.description.store;
 
 import static dev.topoxy.filters.description.store.GroupDocumentJson.BASE_ID;
 import static dev.topoxy.filters.description.store.GroupDocumentJson.CLIENT_ID;
+import static dev.topoxy.filters.description.store.GroupDocumentJson.DEPLOYMENTS;
 import static dev.topoxy.filters.description.store.GroupDocumentJson.DESCRIPTION;
 import static dev.topoxy.filters.description.store.GroupDocumentJson.DIGEST;
+import static dev.topoxy.filters.description.store.GroupDocumentJson.EARLIER_RUNS;
 import static dev.topoxy.filters.description.store.GroupDocumentJson.EPOCH;
 import static dev.topoxy.filters.description.store.GroupDocumentJson.FIRST_STORED_AT;
 import static dev.topoxy.filters.description.store.GroupDocumentJson.FORMAT;
+import static dev.topoxy.filters.description.store.GroupDocumentJson.FROM;
 import static dev.topoxy.filters.description.store.GroupDocumentJson.GROUP_ID;
 import static dev.topoxy.filters.description.store.GroupDocumentJson.ID;
+import static dev.topoxy.filters.description.store.GroupDocumentJson.LAST_NUMBER;
 import static dev.topoxy.filters.description.store.GroupDocumentJson.LAST_SEEN;
 import static dev.topoxy.filters.description.store.GroupDocumentJson.MEMBER_ID;
 import static dev.topoxy.filters.description.store.GroupDocumentJson.NEWEST_FORMAT;
+import static dev.topoxy.filters.description.store.GroupDocumentJson.NUMBER;
 import static dev.topoxy.filters.description.store.GroupDocumentJson.OBSERVED;
 import static dev.topoxy.filters.description.store.GroupDocumentJson.OBSERVED_AT;
 import static dev.topoxy.filters.description.store.GroupDocumentJson.PRINCIPAL;
@@ -20,6 +25,7 @@ import static dev.topoxy.filters.description.store.GroupDocumentJson.REASON;
 import static dev.topoxy.filters.description.store.GroupDocumentJson.REJECTED;
 import static dev.topoxy.filters.description.store.GroupDocumentJson.RUNNING_DIGEST;
 import static dev.topoxy.filters.description.store.GroupDocumentJson.STORED_AT;
+import static dev.topoxy.filters.description.store.GroupDocumentJson.TIME;
 import static dev.topoxy.filters.description.store.GroupDocumentJson.TOPICS;
 import static dev.topoxy.filters.description.store.GroupDocumentJson.VERSIONS;
 
@@ -51,7 +57,7 @@ final class GroupDocumentReader {
     private static final Set<String> HEADER = Set.of(FORMAT, GROUP_ID, LAST_SEEN);
 
     private static final Set<String> VERSION_TEXTS =
-            Set.of(ID, BASE_ID, DIGEST, EPOCH, STORED_AT, FIRST_STORED_AT, MEMBER_ID, CLIENT_ID, PRINCIPAL);
+            Set.of(ID, BASE_ID, DIGEST, EPOCH, STORED_AT, FIRST_STORED_AT, NUMBER, MEMBER_ID, CLIENT_ID, PRINCIPAL);
 
     /** The placeholder for a description that was skipped because only the summary is read. */
     private static final PackedJson SKIPPED = PackedJson.of(new byte[0]);
@@ -64,6 +70,12 @@ final class GroupDocumentReader {
 
     /** The digest stays in the index of groups, whose entries are assumed to be small. */
     private static final int MAX_DIGEST_CHARS = 256;
+
+    /** Leaves room for a later release to keep more deployments of a version than this one. */
+    private static final int MAX_DEPLOYMENTS = 10 * DeploymentLog.MAX_PER_VERSION;
+
+    /** The heap that a deployment takes, without its packed fields. */
+    private static final int DEPLOYMENT_BYTES = 100;
 
     private final JsonParser json;
     private final int maxVersions;
@@ -102,7 +114,7 @@ final class GroupDocumentReader {
                 readRejected();
             } else if ((name.equals(OBSERVED) || name.equals(PUBLISHED)) && value == JsonToken.START_ARRAY) {
                 readUnpushed(name.equals(OBSERVED) ? observed : published);
-            } else if (HEADER.contains(name) || name.equals(OBSERVED_AT)) {
+            } else if (HEADER.contains(name) || name.equals(OBSERVED_AT) || name.equals(LAST_NUMBER)) {
                 header.readText(name);
             } else if (List.of(VERSIONS, REJECTED, OBSERVED, PUBLISHED).contains(name)) {
                 json.skipChildren();
@@ -125,6 +137,7 @@ final class GroupDocumentReader {
                 versions,
                 rejected,
                 observedHistory(),
+                header.number(LAST_NUMBER).orElse(VersionNumbers.NONE),
                 new UnknownFields(header.unknown)));
     }
 
@@ -163,7 +176,7 @@ final class GroupDocumentReader {
     }
 
     /**
-     * Reads only the times of a version. Returns empty for the placeholder for "nothing pushed yet". The placeholder can
+     * Reads only the times and numbers of a version. Returns empty for the placeholder for "nothing pushed yet". The placeholder can
      * follow real versions, because an earlier Topoxy release keeps it when storing a pushed description.
      */
     private Optional<DescriptionVersion> readTimes() throws IOException {
@@ -171,14 +184,20 @@ final class GroupDocumentReader {
         while (json.nextToken() == JsonToken.FIELD_NAME) {
             String name = json.currentName();
             json.nextToken();
-            if (name.equals(STORED_AT) || name.equals(FIRST_STORED_AT) || name.equals(DIGEST)) {
+            if (name.equals(STORED_AT) || name.equals(FIRST_STORED_AT) || name.equals(DIGEST) || name.equals(NUMBER)) {
                 fields.readText(name);
+            } else if (name.equals(DEPLOYMENTS)) {
+                readDeployments(fields.deployments);
             } else {
                 json.skipChildren();
             }
         }
         boolean isEmpty = DescriptionVersion.PLACEHOLDER.digest().equals(fields.texts.get(DIGEST));
-        return unlessIncomplete(() -> DescriptionVersion.ofTimes(fields.storedAt(), fields.firstStoredAt()))
+        return unlessIncomplete(() -> DescriptionVersion.standIn(
+                        fields.storedAt(),
+                        fields.firstStoredAt(),
+                        fields.number(NUMBER).orElse(VersionNumbers.NONE),
+                        fields.deployments))
                 .filter(version -> !(isEmpty && version.storedAt().equals(Instant.EPOCH)));
     }
 
@@ -234,6 +253,8 @@ final class GroupDocumentReader {
                 fields.description = readPacked();
             } else if (name.equals(TOPICS) && optional.contains(name)) {
                 fields.topics = readPacked();
+            } else if (name.equals(DEPLOYMENTS)) {
+                readDeployments(fields.deployments);
             } else if (VERSION_TEXTS.contains(name) || optional.contains(name)) {
                 fields.readText(name);
             } else {
@@ -243,6 +264,38 @@ final class GroupDocumentReader {
         heapBytes += HeapSize.of(
                 List.of(fields.texts, Optional.ofNullable(fields.description), Optional.ofNullable(fields.topics)));
         return fields;
+    }
+
+    /** Reads the deployments of a version. Skips incomplete entries, which {@link DeploymentLog} then infers. */
+    private void readDeployments(List<StoredDeployment> into) throws IOException {
+        if (maxVersions == 1 || !json.isExpectedStartArrayToken()) {
+            json.skipChildren();
+            return;
+        }
+        while (json.nextToken() != JsonToken.END_ARRAY) {
+            if (json.isExpectedStartObjectToken() && into.size() < MAX_DEPLOYMENTS) {
+                readDeployment().ifPresent(into::add);
+            } else {
+                json.skipChildren();
+            }
+        }
+    }
+
+    private Optional<StoredDeployment> readDeployment() throws IOException {
+        Fields fields = new Fields();
+        while (json.nextToken() == JsonToken.FIELD_NAME) {
+            String name = json.currentName();
+            json.nextToken();
+            if (name.equals(TIME) || name.equals(FROM)) {
+                fields.readText(name);
+            } else {
+                fields.readUnknown(name);
+            }
+        }
+        Optional<PackedJson> earlierRuns = Optional.ofNullable(fields.unknown.remove(EARLIER_RUNS));
+        heapBytes += DEPLOYMENT_BYTES;
+        return unlessIncomplete(() -> new StoredDeployment(
+                Instant.parse(fields.text(TIME)), fields.number(FROM), earlierRuns, new UnknownFields(fields.unknown)));
     }
 
     private PackedJson readPacked() throws IOException {
@@ -274,6 +327,7 @@ final class GroupDocumentReader {
     private final class Fields {
         private final Map<String, String> texts = new HashMap<>();
         private final Map<String, PackedJson> unknown = new LinkedHashMap<>();
+        private final List<StoredDeployment> deployments = new ArrayList<>();
         private @Nullable PackedJson description;
         private @Nullable PackedJson topics;
 
@@ -305,6 +359,13 @@ final class GroupDocumentReader {
             return value;
         }
 
+        /** Returns the version number in a field, unless it is missing or invalid. */
+        Optional<Integer> number(String name) {
+            return Optional.ofNullable(texts.get(name))
+                    .flatMap(text -> unlessIncomplete(() -> Integer.parseInt(text)))
+                    .filter(number -> number > VersionNumbers.NONE && number <= VersionNumbers.MAX);
+        }
+
         Instant storedAt() {
             return Instant.parse(text(STORED_AT));
         }
@@ -326,6 +387,8 @@ final class GroupDocumentReader {
                     Integer.parseInt(text(EPOCH)),
                     storedAt(),
                     firstStoredAt(),
+                    number(NUMBER).orElse(VersionNumbers.NONE),
+                    List.copyOf(deployments),
                     text(MEMBER_ID),
                     text(CLIENT_ID),
                     text(PRINCIPAL),

@@ -1,6 +1,7 @@
 package dev.topoxy.filters.description.store;
 
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import org.apache.kafka.common.Uuid;
 
@@ -17,8 +18,9 @@ import org.apache.kafka.common.Uuid;
  * @param storedAt the time at which the newest version was stored
  * @param versions the number of versions that members have sent ("pushed"). The ids, the digest and {@code storedAt}
  *     refer to the newest of these versions.
+ * @param numbering the numbering of the newest pushed version
  * @param observed the summary of the versions that no member has pushed, if there are any
- * @param firstRuns only present if a version has returned. Otherwise the current version has the highest number.
+ * @param lastNumber the highest number that a version has had
  */
 public record GroupSummary(
         String groupId,
@@ -28,14 +30,34 @@ public record GroupSummary(
         String digest,
         Instant storedAt,
         int versions,
+        Numbering numbering,
         Optional<Observed> observed,
-        Optional<FirstRuns> firstRuns) {
+        int lastNumber) {
 
-    /** The number of a version, and the time at which it entered the history. A version that returns keeps both. */
-    public record FirstRun(int number, Instant storedAt) {}
+    /**
+     * The number of a version, and where its latest deployment came from. All numbers are 0 where there is no version.
+     *
+     * @param from the number of the version that it replaced
+     * @param firstStoredAt the time at which it entered the history
+     * @param place its place among the stored versions by their first runs, which releases up to 0.10.0 take for its number
+     */
+    public record Numbering(int number, int from, Instant firstStoredAt, int place) {
 
-    /** The first runs of the newest pushed version and of the newest observed one. A missing version has the number 0. */
-    public record FirstRuns(FirstRun pushed, FirstRun observed) {}
+        /** Returns the numbering of the newest of some versions that were deployed one after the other, once each. */
+        public static Numbering ofNewest(int versions, Instant storedAt) {
+            return new Numbering(versions, Math.max(0, versions - 1), storedAt, versions);
+        }
+
+        static Numbering of(DescriptionVersion version, List<DescriptionVersion> byFirstRun) {
+            return new Numbering(
+                    version.number(),
+                    version.deploymentAt(version.storedAt())
+                            .flatMap(StoredDeployment::from)
+                            .orElse(VersionNumbers.NONE),
+                    version.firstStoredAt(),
+                    byFirstRun.indexOf(version) + 1);
+        }
+    }
 
     /**
      * The summary of an {@link ObservedHistory}.
@@ -43,10 +65,11 @@ public record GroupSummary(
      * @param versions the number of versions that were seen running
      * @param storedAt the time at which the newest observed version became current
      * @param published whether a published description matches the newest observed version
+     * @param numbering the numbering of the newest observed version
      */
-    public record Observed(Instant changedAt, int versions, Instant storedAt, boolean published) {
+    public record Observed(Instant changedAt, int versions, Instant storedAt, boolean published, Numbering numbering) {
 
-        static Optional<Observed> of(ObservedHistory history) {
+        static Optional<Observed> of(ObservedHistory history, List<DescriptionVersion> byFirstRun) {
             Optional<DescriptionVersion> newest = history.newest();
             return history.isEmpty()
                     ? Optional.empty()
@@ -55,14 +78,29 @@ public record GroupSummary(
                             history.versions().size(),
                             newest.map(DescriptionVersion::storedAt).orElse(Instant.EPOCH),
                             newest.filter(version -> version.origin() == DescriptionVersion.Origin.PUBLISHED)
-                                    .isPresent()));
+                                    .isPresent(),
+                            Numbering.of(newest.orElse(DescriptionVersion.PLACEHOLDER), byFirstRun)));
+        }
+
+        public Observed with(Numbering newNumbering) {
+            return new Observed(changedAt, versions, storedAt, published, newNumbering);
         }
     }
 
-    /** Creates the summary of a group that only has pushed versions. */
+    /** Creates the summary of a group that only has pushed versions, each deployed once. */
     public GroupSummary(
             String groupId, Instant lastSeen, Uuid id, Uuid baseId, String digest, Instant storedAt, int versions) {
-        this(groupId, lastSeen, id, baseId, digest, storedAt, versions, Optional.empty(), Optional.empty());
+        this(
+                groupId,
+                lastSeen,
+                id,
+                baseId,
+                digest,
+                storedAt,
+                versions,
+                Numbering.ofNewest(versions, storedAt),
+                Optional.empty(),
+                versions);
     }
 
     /**
@@ -89,12 +127,28 @@ public record GroupSummary(
     /** Returns the summary of a group whose newest description cannot be read. */
     GroupSummary withoutId() {
         return new GroupSummary(
-                groupId, lastSeen, Uuid.ZERO_UUID, Uuid.ZERO_UUID, digest, storedAt, versions, observed, firstRuns);
+                groupId,
+                lastSeen,
+                Uuid.ZERO_UUID,
+                Uuid.ZERO_UUID,
+                digest,
+                storedAt,
+                versions,
+                numbering,
+                observed,
+                lastNumber);
+    }
+
+    /** Returns a summary with the same ids and times of the pushed versions. */
+    public GroupSummary with(Numbering newNumbering, Optional<Observed> newObserved, int newLastNumber) {
+        return new GroupSummary(
+                groupId, lastSeen, id, baseId, digest, storedAt, versions, newNumbering, newObserved, newLastNumber);
     }
 
     GroupSummary seen(Instant when) {
         return when.isAfter(lastSeen)
-                ? new GroupSummary(groupId, when, id, baseId, digest, storedAt, versions, observed, firstRuns)
+                ? new GroupSummary(
+                        groupId, when, id, baseId, digest, storedAt, versions, numbering, observed, lastNumber)
                 : this;
     }
 }

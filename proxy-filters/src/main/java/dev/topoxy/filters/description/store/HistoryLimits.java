@@ -43,8 +43,9 @@ public final class HistoryLimits {
 
     /** Returns the group's history with a pushed version added, and without the old versions that exceed the limits. */
     GroupDocument add(GroupDocument before, DescriptionVersion version) {
-        GroupDocument after = before.with(version, maxVersions);
-        logDropped(Level.INFO, before.with(version, Integer.MAX_VALUE), after, versionLimit());
+        GroupDocument whole = before.with(version, Integer.MAX_VALUE).withPastOfNewestDeployment();
+        GroupDocument after = whole.keeping(maxVersions, Integer.MAX_VALUE);
+        logDropped(Level.INFO, whole, after, versionLimit());
         return trim(after, before);
     }
 
@@ -67,7 +68,7 @@ public final class HistoryLimits {
                     all.stream().skip(kept.length()).toList(),
                     limit);
         }
-        return before.with(kept);
+        return before.with(changed).withPastOfNewestDeployment().keeping(Integer.MAX_VALUE, kept.length());
     }
 
     /** Merges the histories that two proxies have written concurrently. See {@link GroupDocument#mergedWith}. */
@@ -125,8 +126,9 @@ public final class HistoryLimits {
         dropped.forEach(version -> log.log(
                 level,
                 groupId + version.digest(),
-                "Dropped the version of {} from the history of group {}. {}",
+                "Dropped the version of {}{} from the history of group {}. {}",
                 version.storedAt(),
+                version.number() == VersionNumbers.NONE ? "" : " (version " + version.number() + ")",
                 LogText.quoted(groupId),
                 limit));
     }

@@ -9,14 +9,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
-import java.util.stream.Stream;
 
 /**
- * The rules for the order and the numbers of a history's versions. Each list starts with the version that became current
- * last, and versions are numbered in the order in which they first ran. So after A, B, C and B, the list is B, C, A, with
- * the numbers 2, 3 and 1.
- *
- * <p>A version that is waiting to be deployed is shown with the next free number.
+ * The rules for the order of a history's versions. Each list starts with the version that became current last. So after A,
+ * B, C and B, the list is B, C, A.
  */
 final class VersionLists {
 
@@ -24,7 +20,7 @@ final class VersionLists {
 
     /** Returns the pushed versions after one has become current. If the list has that version, it moves to the front. */
     static List<DescriptionVersion> withCurrent(DescriptionVersion version, List<DescriptionVersion> before) {
-        // A new version gets the highest number even if the clock of this proxy is behind that of another.
+        // A new version has the latest first run even if the clock of this proxy is behind that of another.
         Instant first = before.stream()
                 .map(each -> each.firstStoredAt().plusMillis(1))
                 .filter(version.storedAt()::isBefore)
@@ -43,8 +39,8 @@ final class VersionLists {
         return List.copyOf(combined.values());
     }
 
-    /** Returns the versions in the order of their numbers. */
-    static List<DescriptionVersion> byNumber(List<DescriptionVersion> versions) {
+    /** Returns the versions in the order in which they first ran. */
+    static List<DescriptionVersion> inOrderOfFirstRuns(List<DescriptionVersion> versions) {
         List<DescriptionVersion> ordered = new ArrayList<>(versions);
         Collections.reverse(ordered);
         // Without a return, the list itself has the order, whatever the clocks of its writers showed.
@@ -54,24 +50,16 @@ final class VersionLists {
         return ordered;
     }
 
-    static boolean mayHaveReturns(List<DescriptionVersion> versions) {
+    private static boolean mayHaveReturns(List<DescriptionVersion> versions) {
         return versions.stream().anyMatch(each -> !each.firstStoredAt().equals(each.storedAt()));
     }
 
-    /**
-     * Returns the versions with a known start before that of the entry at an index, starting with the latest. They follow
-     * the entry, except for those that have moved to the front since.
-     */
-    static List<DescriptionVersion> runBefore(List<DescriptionVersion> versions, int index) {
-        Instant start = versions.get(index).storedAt();
-        Stream<DescriptionVersion> moved = versions.stream()
-                .limit(index)
-                .filter(each -> each.hasReturned() && each.firstStoredAt().isBefore(start));
-        Function<DescriptionVersion, Instant> lastStartBefore =
-                each -> versions.indexOf(each) < index ? each.firstStoredAt() : each.storedAt();
-        return Stream.concat(moved, versions.stream().skip(index + 1L))
-                .sorted(Comparator.comparing(lastStartBefore).reversed())
-                .toList();
+    /** Returns the version whose first or last start is the latest before a time. */
+    static Optional<DescriptionVersion> lastStartedBefore(List<DescriptionVersion> versions, Instant time) {
+        return versions.stream()
+                .filter(each -> each.firstStoredAt().isBefore(time))
+                .max(Comparator.comparing(
+                        each -> each.storedAt().isBefore(time) ? each.storedAt() : each.firstStoredAt()));
     }
 
     /**

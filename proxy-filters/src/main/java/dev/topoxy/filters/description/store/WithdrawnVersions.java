@@ -137,6 +137,7 @@ final class WithdrawnVersions {
     }
 
     private static DescriptionVersion withoutDescription(DescriptionVersion wrong, PartialTopology seen) {
-        return DescriptionVersion.observed(seen, Optional.empty(), wrong.memberId(), wrong.storedAt());
+        return DescriptionVersion.observed(seen, Optional.empty(), wrong.memberId(), wrong.storedAt())
+                .replacing(wrong);
     }
 }

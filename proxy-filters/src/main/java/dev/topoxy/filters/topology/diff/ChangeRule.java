@@ -228,7 +228,8 @@ public enum ChangeRule {
             ACCEPTED,
             "%s will be removed",
             "%d stores will be removed",
-            "The new version does not have this store. Its contents are lost.",
+            "The new version does not have this store, and cannot use its contents. If the store has a changelog topic,"
+                    + " they stay there, and come back with a later version that has the store.",
             "Keep the store if you need its contents."),
 
     /** Only the topics of the versions are known, and the new version does not use the changelog of a running store. */

@@ -37,7 +37,11 @@ record ReturningStores(
      * @param inputsOf returns the input topics that feed each of some stores of the next version
      */
     List<Consequence> correct(TopologyDiff diff, Function<Set<String>, Map<String, Set<String>>> inputsOf) {
-        Map<String, Set<String>> readSince = inputsReadSinceLastRun(seeminglyNew(diff));
+        Set<String> seeminglyNew = seeminglyNew(diff);
+        LastRuns lastRuns = lastRuns(seeminglyNew);
+        Map<String, Set<String>> readSince = lastRuns.readSince;
+        Set<String> unchecked = new TreeSet<>(lastRuns.metUnreadable ? seeminglyNew : Set.of());
+        unchecked.removeAll(readSince.keySet());
         Map<String, Consequence> returning = new TreeMap<>(otherGlobalTopics());
         if (!readSince.isEmpty()) {
             Map<String, Set<String>> inputs = inputsOf.apply(readSince.keySet());
@@ -45,11 +49,13 @@ record ReturningStores(
                     returning.put(store, ofReturn(store, inputs.getOrDefault(store, Set.of()), read)));
         }
         List<Consequence> consequences = new ArrayList<>(returning.values());
+        unchecked.forEach(store -> consequences.add(ofUnchecked(store)));
         for (Consequence each : diff.consequences()) {
             if (saysThatStoreStartsEmpty(each)
                     && returning.containsKey(each.stores().get(0))) {
                 removalOfOldName(each).ifPresent(consequences::add);
-            } else {
+            } else if (!announcesStore(each)
+                    || !unchecked.contains(each.stores().get(0))) {
                 consequences.add(each);
             }
         }
@@ -64,11 +70,26 @@ record ReturningStores(
                 : ChangeRule.STORE_RETURNS_WITH_GAP.ofStore(store, names(missed));
     }
 
-    private static boolean saysThatStoreStartsEmpty(Consequence consequence) {
-        boolean announcesStore = consequence.rule().isEmpty()
+    /** This is no {@link ChangeRule}, because a damaged version must not hold up all later versions that add a store. */
+    private Consequence ofUnchecked(String store) {
+        String changelog = InternalTopics.changelog(applicationId, store);
+        return new Consequence(
+                        Consequence.Severity.WARNING,
+                        Consequence.name(store) + " may not start empty",
+                        "An earlier version cannot be read. If it had this store, the store continues with its old"
+                                + " contents, and has a gap. Check that " + Consequence.name(changelog)
+                                + " is empty or does not exist.")
+                .withStores(List.of(store));
+    }
+
+    private static boolean announcesStore(Consequence consequence) {
+        return consequence.rule().isEmpty()
                 && consequence.severity() == Consequence.Severity.INFO
                 && consequence.stores().size() == 1;
-        return announcesStore
+    }
+
+    private static boolean saysThatStoreStartsEmpty(Consequence consequence) {
+        return announcesStore(consequence)
                 || consequence.breaks(ChangeRule.STORE_RENAMED)
                 || consequence.breaks(ChangeRule.CHANGELOG_ADDED);
     }
@@ -103,8 +124,16 @@ record ReturningStores(
         return isUsed && !earlier.emptyTopics().contains(changelog);
     }
 
-    /** Returns the topics that were read after each store has last run. Omits the stores that no earlier version had. */
-    private Map<String, Set<String>> inputsReadSinceLastRun(Set<String> stores) {
+    /**
+     * What the earlier versions say about some stores.
+     *
+     * @param readSince the topics that may have been read after each store has last run. Omits the stores that no readable
+     *     version had.
+     */
+    private record LastRuns(Map<String, Set<String>> readSince, boolean metUnreadable) {}
+
+    private LastRuns lastRuns(Set<String> stores) {
+        boolean metUnreadable = false;
         Map<String, Set<String>> found = new HashMap<>();
         Set<String> read = new HashSet<>(running.inputs());
         Iterator<StoresAndInputs> versions = earlier.versions().iterator();
@@ -112,9 +141,10 @@ record ReturningStores(
             StoresAndInputs version = versions.next();
             Set<String> readSince = Set.copyOf(read);
             version.stores().stream().filter(stores::contains).forEach(store -> found.putIfAbsent(store, readSince));
-            read.addAll(version.inputs());
+            read.addAll(version.isKnown() ? version.inputs() : next.inputs());
+            metUnreadable |= !version.isKnown();
         }
-        return found;
+        return new LastRuns(found, metUnreadable);
     }
 
     /** Finds the added global stores that were filled from another topic when they last ran. */

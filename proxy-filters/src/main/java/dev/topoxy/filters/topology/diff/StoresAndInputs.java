@@ -16,8 +16,16 @@ import org.apache.kafka.coordinator.group.api.streams.StreamsGroupTopologyDescri
  * @param stores the stores that are not global
  * @param inputs the topics that tasks read. Global stores commit no offsets, so their topics are not among them.
  * @param globalStores the topics of each global store
+ * @param isKnown false for a version that cannot be read, which may have had any stores and inputs
  */
-public record StoresAndInputs(Set<String> stores, Set<String> inputs, Map<String, Set<String>> globalStores) {
+public record StoresAndInputs(
+        Set<String> stores, Set<String> inputs, Map<String, Set<String>> globalStores, boolean isKnown) {
+
+    public static final StoresAndInputs UNKNOWN = new StoresAndInputs(Set.of(), Set.of(), Map.of(), false);
+
+    public StoresAndInputs(Set<String> stores, Set<String> inputs, Map<String, Set<String>> globalStores) {
+        this(stores, inputs, globalStores, true);
+    }
 
     public static StoresAndInputs of(StreamsGroupTopologyDescription description) {
         Map<String, Set<String>> globalStores = new HashMap<>();
@@ -40,7 +48,7 @@ public record StoresAndInputs(Set<String> stores, Set<String> inputs, Map<String
         return description
                 .map(StoresAndInputs::of)
                 .or(() -> topics.map(observed -> of(applicationId, observed)))
-                .orElseGet(() -> new StoresAndInputs(Set.of(), Set.of(), Map.of()));
+                .orElse(UNKNOWN);
     }
 
     /** Returns what is known of a version without a description. */

@@ -25,6 +25,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigException;
 import org.junit.jupiter.api.Test;
@@ -348,7 +349,12 @@ class HistoryStoreTest {
         store.documents.put("g", elsewhere);
         store.register(elsewhere.summary());
         store.leaseOfOthers = Optional.of(new Lease(now, Optional.of(new Retention(Duration.ofDays(7), 10))));
-        var two = new ObservedHistory(now, List.of(of("g", OTHER, "b", now).current(), elsewhere.current()), List.of());
+        var two = new ObservedHistory(
+                now,
+                Stream.of("b", "a")
+                        .map(name -> DescriptionVersion.published(Descriptions.withProcessor(name), "ci", "", now))
+                        .toList(),
+                List.of());
 
         assertThat(store.replaceObserved("g", ObservedHistory.NONE, two)).isTrue();
         assertThat(document().observed().versions()).hasSize(2);

@@ -223,7 +223,7 @@ class ObservedHistoryTest {
             looping = looping.withNext(observed("c", second)).withNext(observed("b", second + 1));
         }
 
-        assertThat(VersionLists.byNumber(looping.versions()))
+        assertThat(VersionLists.inOrderOfFirstRuns(looping.versions()))
                 .containsExactly(observed("a", 1), observed("b", 30), observed("c", 29));
         assertThat(once.mergedWith(looping).versions()).isEqualTo(looping.versions());
     }
@@ -236,7 +236,7 @@ class ObservedHistoryTest {
                 .withNext(observed("a", 3))
                 .withNewest(observed("c", 4));
 
-        assertThat(VersionLists.byNumber(history.versions()))
+        assertThat(VersionLists.inOrderOfFirstRuns(history.versions()))
                 .containsExactly(observed("a", 1), observed("b", 2), observed("c", 3));
     }
 

@@ -8,6 +8,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.stream.IntStream;
 import org.apache.kafka.common.Uuid;
 import org.junit.jupiter.api.Test;
 
@@ -40,6 +41,12 @@ class ReturningVersionsTest {
         return versions.stream().map(DescriptionVersion::memberId).toList();
     }
 
+    private static List<DescriptionVersion> byNumber(GroupDocument document) {
+        return IntStream.rangeClosed(1, document.lastNumber())
+                .mapToObj(number -> document.numbered(number).orElseThrow())
+                .toList();
+    }
+
     private static GroupDocument reread(GroupDocument document) throws DamagedDocumentException {
         byte[] json = GroupDocumentJson.write(document);
         assertThat(GroupDocumentJson.readSummary(json)).contains(document.summary());
@@ -59,7 +66,7 @@ class ReturningVersionsTest {
                 document = reread(after(document, name));
 
                 assertThat(document.current().memberId()).as("seed %d", seed).isEqualTo(name);
-                assertThat(names(document.byNumber()))
+                assertThat(names(byNumber(document)))
                         .as("seed %d", seed)
                         .isEqualTo(started.stream().distinct().toList());
             }
@@ -78,7 +85,7 @@ class ReturningVersionsTest {
                 GroupDocument known = written.get(random.nextInt(Math.min(3, written.size())));
                 GroupDocument merged = after(known, name).mergedWith(written.get(0), 10);
 
-                assertThat(names(merged.byNumber()))
+                assertThat(names(byNumber(merged)))
                         .as("seed %d", seed)
                         .isEqualTo(started.stream().distinct().toList());
                 assertThat(merged.mergedWith(written.get(0), 10))
@@ -118,7 +125,8 @@ class ReturningVersionsTest {
         for (GroupDocument later :
                 List.of(after(rejecting, "b", "a", "b"), after(before, "b", "a").mergedWith(rejecting, 10))) {
             GroupDocument read = reread(later);
-            assertThat(read.runningAt(read.rejected().get(0)).map(read::number)).contains(1);
+            assertThat(read.runningAt(read.rejected().get(0)).map(DescriptionVersion::number))
+                    .contains(1);
         }
     }
 }

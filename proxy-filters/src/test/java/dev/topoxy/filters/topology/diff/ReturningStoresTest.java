@@ -5,7 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.topoxy.filters.testkit.ClientTopology;
 import dev.topoxy.filters.topology.PartialTopology;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.Random;
+import java.util.Set;
 import java.util.function.Consumer;
 import org.apache.kafka.common.utils.Bytes;
 import org.apache.kafka.streams.StreamsBuilder;
@@ -55,6 +59,62 @@ class ReturningStoresTest {
 
         assertThat(unsafe(again)).containsExactly("counts may come back with a gap");
         assertThat(again.diff().toString()).contains("records of orders").doesNotContain("empty", "new store");
+    }
+
+    private static ChangeVerdict countingAfter(ClientTopology running, List<StoresAndInputs> earlier) {
+        return ChangeVerdict.of(
+                APPLICATION,
+                running.description(),
+                COUNTING.description(),
+                InternalTopicSettings.UNKNOWN,
+                new EarlierRuns(false, earlier, Set.of()));
+    }
+
+    @Test
+    void a_new_store_is_not_said_to_start_empty_if_an_earlier_version_cannot_be_read() {
+        ChangeVerdict verdict = countingAfter(COPYING, List.of(StoresAndInputs.UNKNOWN));
+
+        assertThat(verdict.isSafe()).isTrue();
+        assertThat(verdict.diff().toString())
+                .contains("counts may not start empty", "cannot be read")
+                .doesNotContain("will start empty");
+    }
+
+    @Test
+    void a_version_that_cannot_be_read_may_have_left_a_gap() {
+        StoresAndInputs counting = StoresAndInputs.of(COUNTING.description());
+
+        assertThat(countingAfter(ELSEWHERE, List.of(counting)).diff().toString())
+                .contains("counts comes back");
+        assertThat(unsafe(countingAfter(ELSEWHERE, List.of(StoresAndInputs.UNKNOWN, counting))))
+                .contains("counts may come back with a gap");
+    }
+
+    @Test
+    void the_relevant_part_of_any_past_gives_the_same_verdict() {
+        List<ClientTopology> versions = List.of(
+                COPYING,
+                COUNTING,
+                ELSEWHERE,
+                counting("returns", "others"),
+                withGlobalTable("rates", "global"),
+                withGlobalTable("prices", "global"));
+        List<StoresAndInputs> runs = new ArrayList<>(List.of(StoresAndInputs.UNKNOWN));
+        versions.forEach(each -> runs.add(StoresAndInputs.of(each.description())));
+        var random = new Random(1);
+        for (int i = 0; i < 300; i++) {
+            var running = versions.get(random.nextInt(versions.size())).description();
+            var next = versions.get(random.nextInt(versions.size())).description();
+            Collections.shuffle(runs, random);
+            var whole = new EarlierRuns(false, runs.subList(0, random.nextInt(runs.size())), Set.of());
+            var part = new EarlierRuns(
+                    false, whole.relevantTo(StoresAndInputs.of(running), StoresAndInputs.of(next)), Set.of());
+
+            assertThat(ChangeVerdict.of(APPLICATION, running, next, InternalTopicSettings.UNKNOWN, part)
+                            .consequences())
+                    .isEqualTo(ChangeVerdict.of(APPLICATION, running, next, InternalTopicSettings.UNKNOWN, whole)
+                            .consequences());
+        }
     }
 
     @Test

@@ -42,8 +42,8 @@ class EventLawsTest {
     @CsvSource({
         "joined, returned, shop-0 came back.",
         "left, '', shop-0 left.",
-        "version, '', Version 2 started.",
-        "version, '', Version 1 returned.",
+        "version, '', Version 2 replaced version 1.",
+        "version, '', Version 2 was rolled back to version 1.",
         "error, MESSAGE_TOO_LARGE, ''",
         "error, NOT_COORDINATOR, ''",
         "problem, thread_died, ''",

@@ -39,7 +39,7 @@ public record TimelineEvent(
         Optional<Provenance> provenance) {
 
     /** Proxies agree on the time of an event within this margin. */
-    private static final Duration MARGIN = Duration.ofSeconds(2);
+    static final Duration MARGIN = Duration.ofSeconds(2);
 
     /** Proxies notice the start or the end of a problem within this time of each other. */
     private static final Duration SAME_MOMENT = Duration.ofSeconds(30);

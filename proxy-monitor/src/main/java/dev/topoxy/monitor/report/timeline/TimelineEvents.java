@@ -1,6 +1,5 @@
 package dev.topoxy.monitor.report.timeline;
 
-import dev.topoxy.filters.coordinator.version.CurrentVersion;
 import dev.topoxy.filters.group.Rebalance;
 import dev.topoxy.filters.group.RebalanceTrigger;
 import dev.topoxy.filters.support.HumanReadable;
@@ -25,7 +24,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Converts the rebalances, errors, aborted transactions, topology versions and problems of an application into timeline
+ * Converts the rebalances, errors, aborted transactions and problems of an application into timeline
  * events with a text for the user. All proxies that exchange their observations derive the same events from them.
  */
 final class TimelineEvents {
@@ -153,32 +152,6 @@ final class TimelineEvents {
                 .filter(longest -> isOver(rebalance))
                 .map(longest -> work + " stood still for up to " + HumanReadable.duration(longest) + ".")
                 .orElse(work + " stopped.");
-    }
-
-    /**
-     * Returns the event for the start or the return of a topology version. The returns of one version have the same
-     * subject, so the timeline combines those of a crash loop.
-     */
-    static TimelineEvent version(CurrentVersion version) {
-        if (!version.hasReturned()) {
-            return version(version.number(), version.storedAt());
-        }
-        Account account = Account.of(
-                Severity.INFO,
-                "Version " + version.number() + " returned.",
-                "It has run before, and became the current version again.");
-        return once(Category.VERSION, "", "return " + version.firstStoredAt(), version.storedAt(), List.of(), account);
-    }
-
-    /** Returns the event for the first start of a topology version. */
-    static TimelineEvent version(int number, Instant storedAt) {
-        Account account = number == 1
-                ? Account.of(Severity.INFO, "Topoxy first saw version 1.", "It may have run before.")
-                : Account.of(
-                        Severity.INFO,
-                        "Version " + number + " started.",
-                        "The Versions tab compares its topology with the one before.");
-        return once(Category.VERSION, "", storedAt.toString(), storedAt, List.of(), account);
     }
 
     static TimelineEvent once(

@@ -1,7 +1,6 @@
 package dev.topoxy.monitor.report.timeline;
 
 import dev.topoxy.core.limit.HeapShare;
-import dev.topoxy.filters.coordinator.version.DescriptionUnavailableException;
 import dev.topoxy.filters.coordinator.version.GroupCatalog;
 import dev.topoxy.filters.description.store.GroupRecords;
 import dev.topoxy.filters.description.store.GroupSummary;
@@ -11,7 +10,6 @@ import dev.topoxy.monitor.judge.diagnosis.Problem;
 import dev.topoxy.monitor.judge.diagnosis.ProblemEvent;
 import dev.topoxy.monitor.limit.MonitorHeapParts;
 import dev.topoxy.monitor.model.application.Application;
-import dev.topoxy.monitor.report.timeline.TimelineEvent.Category;
 import dev.topoxy.monitor.report.timeline.Timelines.Entry;
 import java.time.Duration;
 import java.time.Instant;
@@ -21,7 +19,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -93,10 +90,14 @@ public final class TimelineRecorder {
         archive = Optional.empty();
     }
 
-    private static List<TimelineEvent> versionAnd(
-            List<OpenProblem> problems, Application application, GroupCatalog groups) {
+    private List<TimelineEvent> versionAnd(List<OpenProblem> problems, Application application, GroupCatalog groups) {
         List<TimelineEvent> events = new ArrayList<>(TimelineEvents.open(problems));
-        groups.current(application.name()).ifPresent(version -> events.add(TimelineEvents.version(version)));
+        String name = application.name();
+        Optional<GroupSummary.Observed> observed = groups.summary(name).flatMap(GroupSummary::observed);
+        Timeline known = timelines.find(name).orElse(Entry.NEW).timeline();
+        groups.current(name)
+                .flatMap(version -> VersionEvents.of(version, observed, known))
+                .ifPresent(events::add);
         return events;
     }
 
@@ -118,7 +119,7 @@ public final class TimelineRecorder {
                 .orElseGet(() -> current.after(
                                 application, versionAnd(open, application, groups), now.minus(Timelines.UNSETTLED))
                         .timeline());
-        Timeline timeline = withoutWithdrawn(shown.at(now), application.name(), groups);
+        Timeline timeline = shown.at(now);
         return new ApplicationTimeline(
                 now,
                 groups.isRestricted() ? timeline.restrictedTo(groups::shows) : timeline,
@@ -126,25 +127,5 @@ public final class TimelineRecorder {
                 TimelineEvents.open(open),
                 store.isPresent(),
                 store.isEmpty() || complete.isPresent());
-    }
-
-    /**
-     * Leaves out the starts of versions whose description was withdrawn. They stay in the saved timeline, because a merge
-     * with that of another proxy would add them again.
-     */
-    private static Timeline withoutWithdrawn(Timeline timeline, String name, GroupCatalog groups) {
-        Predicate<TimelineEvent> isStart = event -> event.type() == Category.VERSION;
-        if (groups.summary(name).flatMap(GroupSummary::observed).isEmpty()
-                || timeline.events().stream().filter(isStart).count() < 2) {
-            return timeline;
-        }
-        try {
-            return groups.document(name)
-                    .map(history -> timeline.without(isStart.and(
-                            event -> history.refutesStartAt(event.time()) && history.refutesStartAt(event.last()))))
-                    .orElse(timeline);
-        } catch (DescriptionUnavailableException e) {
-            return timeline;
-        }
     }
 }

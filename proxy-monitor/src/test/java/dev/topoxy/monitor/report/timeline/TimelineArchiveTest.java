@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
 import dev.topoxy.core.limit.HeapShare;
+import dev.topoxy.filters.coordinator.version.CurrentVersion;
+import dev.topoxy.filters.description.store.DescriptionVersion;
 import dev.topoxy.filters.description.store.GroupRecords;
 import dev.topoxy.filters.group.MemberEvent.Origin;
 import dev.topoxy.filters.support.ModelClock;
@@ -305,7 +307,8 @@ class TimelineArchiveTest {
         for (int i = 0; i < count; i++) {
             proxy.timelines.record(
                     new SimulatedGroup("group-" + i).application(),
-                    List.of(TimelineEvents.version(1, group.now)),
+                    List.of(VersionEvents.deployment(new CurrentVersion(
+                            1, Optional.empty(), group.now, group.now, DescriptionVersion.Origin.PUSHED))),
                     Duration.ZERO);
         }
         proxy.archive.update();

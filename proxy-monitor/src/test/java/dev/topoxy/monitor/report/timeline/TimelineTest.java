@@ -94,7 +94,7 @@ class TimelineTest {
 
     @Test
     void a_crash_loop_becomes_its_first_events_and_their_repetitions() {
-        add(TimelineEvents.version(2, at(-5)));
+        add(VersionEvents.deployment(new CurrentVersion(2, Optional.of(1), at(-5), at(-5), Origin.PUSHED)));
         for (int second = 0; second < 20_000; second += 20) {
             add(event(Category.JOINED, second), event(Category.LEFT, second + 10));
         }
@@ -114,8 +114,10 @@ class TimelineTest {
     @Test
     void the_returns_of_two_versions_in_a_crash_loop_are_combined() {
         for (int second = 0; second < 3_000; second += 300) {
-            var crashing = TimelineEvents.version(new CurrentVersion(3, at(second), at(0), Origin.PUSHED));
-            var running = TimelineEvents.version(new CurrentVersion(2, at(second + 30), at(-900), Origin.PUSHED));
+            var crashing =
+                    VersionEvents.deployment(new CurrentVersion(3, Optional.of(2), at(second), at(0), Origin.PUSHED));
+            var running = VersionEvents.deployment(
+                    new CurrentVersion(2, Optional.of(3), at(second + 30), at(-900), Origin.PUSHED));
             // Each diagnosis reports the current version again.
             List.of(crashing, crashing, running, running).forEach(this::add);
         }
@@ -123,18 +125,28 @@ class TimelineTest {
         assertThat(timeline.events())
                 .extracting(event -> event.account().title(), TimelineEvent::count)
                 .containsExactly(
-                        tuple("Version 3 started.", 1),
-                        tuple("Version 2 returned.", 1),
-                        tuple("Version 3 returned.", 1),
-                        tuple("Version 2 returned.", 1),
-                        tuple("Version 3 returned.", 1),
-                        tuple("Version 2 returned.", 8),
-                        tuple("Version 3 returned.", 7));
+                        tuple("Version 3 replaced version 2.", 1),
+                        tuple("Version 3 was rolled back to version 2.", 1),
+                        tuple("Version 3 returned, and replaced version 2.", 1),
+                        tuple("Version 3 was rolled back to version 2.", 1),
+                        tuple("Version 3 returned, and replaced version 2.", 1),
+                        tuple("Version 3 was rolled back to version 2.", 8),
+                        tuple("Version 3 returned, and replaced version 2.", 7));
+    }
+
+    @Test
+    void a_deployment_that_two_proxies_have_stored_is_one_entry() {
+        for (Instant stored : List.of(at(0), at(0).plusMillis(300))) {
+            var version = new CurrentVersion(2, Optional.of(1), stored, stored, Origin.PUSHED);
+            VersionEvents.of(version, Optional.empty(), timeline).ifPresent(this::add);
+        }
+
+        assertThat(timeline.events()).extracting(TimelineEvent::time).containsExactly(at(0));
     }
 
     @Test
     void a_slow_loop_is_counted_when_its_room_runs_out() {
-        add(TimelineEvents.version(2, at(-5)));
+        add(VersionEvents.deployment(new CurrentVersion(2, Optional.of(1), at(-5), at(-5), Origin.PUSHED)));
         for (int round = 0; round < 120; round++) {
             add(event(Category.JOINED, round * 700L), event(Category.LEFT, round * 700L + 10));
         }
@@ -253,7 +265,13 @@ class TimelineTest {
 
     @Test
     void the_first_version_is_not_said_to_have_started_when_topoxy_saw_it() {
-        assertThat(TimelineEvents.version(1, START).account().title()).doesNotContain("started");
-        assertThat(TimelineEvents.version(2, START).account().title()).contains("started");
+        assertThat(VersionEvents.deployment(new CurrentVersion(1, Optional.empty(), START, START, Origin.PUSHED))
+                        .account()
+                        .title())
+                .contains("first saw");
+        assertThat(VersionEvents.deployment(new CurrentVersion(2, Optional.of(1), START, START, Origin.PUSHED))
+                        .account()
+                        .title())
+                .contains("replaced");
     }
 }

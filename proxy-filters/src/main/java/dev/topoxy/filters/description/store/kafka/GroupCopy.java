@@ -94,11 +94,12 @@ record GroupCopy(String topic, ClusterIdentity cluster, GroupMove.TimelineMerger
                 .map(merged -> record(merged, source, target));
     }
 
+    /** The moved versions keep their numbers, whichever document has the current version. */
     private GroupDocument merge(GroupDocument own, GroupDocument moved) {
         return prefersTarget
                         || !moved.current().storedAt().isAfter(own.current().storedAt())
                 ? own.mergedWith(moved, Integer.MAX_VALUE)
-                : moved.mergedWith(own, Integer.MAX_VALUE);
+                : moved.joinedWith(own.numberedAfter(moved), Integer.MAX_VALUE);
     }
 
     private ProducerRecord<String, byte[]> record(GroupDocument document, StoredGroup source, StoredGroup target) {

@@ -2,8 +2,7 @@ package dev.topoxy.filters.description.store.kafka;
 
 import dev.topoxy.filters.description.store.GroupDocumentJson;
 import dev.topoxy.filters.description.store.GroupSummary;
-import dev.topoxy.filters.description.store.GroupSummary.FirstRun;
-import dev.topoxy.filters.description.store.GroupSummary.FirstRuns;
+import dev.topoxy.filters.description.store.GroupSummary.Numbering;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
@@ -13,6 +12,7 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.time.DateTimeException;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import java.util.zip.CRC32C;
 import org.apache.kafka.common.Uuid;
@@ -29,6 +29,8 @@ final class SummaryHeader {
 
     /** A longer header is ignored, because its content stays in the index of groups. */
     private static final int MAX_BYTES = 400;
+
+    private static final Numbering NO_VERSION = Numbering.ofNewest(0, Instant.EPOCH);
 
     private SummaryHeader() {}
 
@@ -50,18 +52,26 @@ final class SummaryHeader {
                 write(observed.storedAt(), out);
                 out.writeBoolean(observed.published());
             }
-            out.writeBoolean(summary.firstRuns().isPresent());
-            if (summary.firstRuns().isPresent()) {
-                write(summary.firstRuns().get().pushed(), out);
-                write(summary.firstRuns().get().observed(), out);
+            List<Numbering> numberings = List.of(
+                    summary.numbering(),
+                    summary.observed().map(GroupSummary.Observed::numbering).orElse(NO_VERSION));
+            out.writeBoolean(true);
+            for (Numbering each : numberings) {
+                out.writeInt(each.place());
+                write(each.firstStoredAt(), out);
             }
+            for (Numbering each : numberings) {
+                out.writeInt(each.number());
+                out.writeInt(each.from());
+            }
+            out.writeInt(summary.lastNumber());
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
         return bytes.toByteArray();
     }
 
-    /** Returns empty if the header is damaged, or does not belong to this group and document. */
+    /** Returns empty if the header is damaged, does not belong to this group and document, or lacks the numbers. */
     static Optional<GroupSummary> read(byte[] header, String groupId, byte[] document) {
         if (header.length > MAX_BYTES || !GroupDocumentJson.beginsWithNewestFormat(document)) {
             return Optional.empty();
@@ -70,34 +80,50 @@ final class SummaryHeader {
             if (in.readInt() != checksum(groupId, document)) {
                 return Optional.empty();
             }
-            return Optional.of(new GroupSummary(
-                    groupId,
-                    instant(in),
-                    uuid(in),
-                    uuid(in),
-                    in.readUTF(),
-                    instant(in),
-                    in.readInt(),
-                    observed(in),
-                    firstRuns(in, document)));
+            var pushed =
+                    new GroupSummary(groupId, instant(in), uuid(in), uuid(in), in.readUTF(), instant(in), in.readInt());
+            Optional<GroupSummary.Observed> observed = observed(in);
+            boolean hasPlaces = in.available() > 0 && in.readBoolean();
+            return hasPlaces
+                    ? Optional.of(withNumbers(pushed, observed, in))
+                    : withoutNumbers(pushed, observed, document);
         } catch (IOException | DateTimeException | ArithmeticException e) {
             return Optional.empty();
         }
     }
 
     private static Optional<GroupSummary.Observed> observed(DataInputStream in) throws IOException {
-        return in.readBoolean()
-                ? Optional.of(new GroupSummary.Observed(instant(in), in.readInt(), instant(in), in.readBoolean()))
-                : Optional.empty();
+        if (!in.readBoolean()) {
+            return Optional.empty();
+        }
+        Instant changedAt = instant(in);
+        int versions = in.readInt();
+        Instant storedAt = instant(in);
+        return Optional.of(new GroupSummary.Observed(
+                changedAt, versions, storedAt, in.readBoolean(), Numbering.ofNewest(versions, storedAt)));
     }
 
-    /** @throws java.io.EOFException if a stored header ends here, although its document has returns */
-    private static Optional<FirstRuns> firstRuns(DataInputStream in, byte[] document) throws IOException {
-        boolean hasReturns = in.available() > 0 ? in.readBoolean() : GroupDocumentJson.mayHaveReturns(document);
-        return hasReturns
-                ? Optional.of(
-                        new FirstRuns(new FirstRun(in.readInt(), instant(in)), new FirstRun(in.readInt(), instant(in))))
-                : Optional.empty();
+    /** @throws java.io.EOFException if a release up to 0.10.0 has written the header, which then ends after the places */
+    private static GroupSummary withNumbers(
+            GroupSummary pushed, Optional<GroupSummary.Observed> observed, DataInputStream in) throws IOException {
+        int pushedPlace = in.readInt();
+        Instant pushedFirst = instant(in);
+        int observedPlace = in.readInt();
+        Instant observedFirst = instant(in);
+        var ofPushed = new Numbering(in.readInt(), in.readInt(), pushedFirst, pushedPlace);
+        var ofObserved = new Numbering(in.readInt(), in.readInt(), observedFirst, observedPlace);
+        return pushed.with(ofPushed, observed.map(each -> each.with(ofObserved)), in.readInt());
+    }
+
+    /** Completes the header of a release up to 0.10.0, if the numbers follow from how many versions there are. */
+    private static Optional<GroupSummary> withoutNumbers(
+            GroupSummary pushed, Optional<GroupSummary.Observed> observed, byte[] document) {
+        int unpushed = observed.map(GroupSummary.Observed::versions).orElse(0);
+        return (pushed.versions() > 0 && unpushed > 0)
+                        || GroupDocumentJson.mayHaveReturns(document)
+                        || GroupDocumentJson.hasStoredNumbers(document)
+                ? Optional.empty()
+                : Optional.of(pushed.with(pushed.numbering(), observed, pushed.versions() + unpushed));
     }
 
     private static int checksum(String groupId, byte[] document) {
@@ -115,11 +141,6 @@ final class SummaryHeader {
     private static void write(Uuid id, DataOutputStream out) throws IOException {
         out.writeLong(id.getMostSignificantBits());
         out.writeLong(id.getLeastSignificantBits());
-    }
-
-    private static void write(FirstRun first, DataOutputStream out) throws IOException {
-        out.writeInt(first.number());
-        write(first.storedAt(), out);
     }
 
     private static Instant instant(DataInputStream in) throws IOException {

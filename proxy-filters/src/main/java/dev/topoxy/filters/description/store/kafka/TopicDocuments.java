@@ -20,6 +20,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiFunction;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.slf4j.Logger;
@@ -42,6 +43,9 @@ import org.slf4j.LoggerFactory;
  * [v3, v1] at offset 12. Both records have the header {@code after=10}. At offset 12, every reader sees that B had not
  * read offset 11, and merges both documents into [v3, v2, v1]. The merged document exists only in memory until a proxy
  * writes it. Each proxy tries that write after a random delay of 0.2 to 2 seconds.
+ *
+ * <p>The merge also gives v3 another number, because v2 has the same one. Releases up to 0.10.0 do not store
+ * numbers. If one of their records would change a number, the numbers in memory are applied to it, and written after it.
  *
  * <p>A record that is damaged, has a newer format or does not fit into memory stays in the topic. Its key is marked, so
  * that this proxy does not overwrite it.
@@ -347,15 +351,24 @@ final class TopicDocuments implements TopicSink, AutoCloseable {
             } else if (!summary.get().groupId().equals(key.groupId())) {
                 throw new DamagedDocumentException("the key belongs to a different group");
             } else {
-                hold(key, before, json, summary.get(), record);
+                // The header of a release that does not know the numbers is of no use for a document that has some.
+                boolean ignoredNumbers =
+                        record.summary().isPresent() && ofHeader.isEmpty() && GroupDocumentJson.hasStoredNumbers(json);
+                hold(key, before, json, summary.get(), record, ignoredNumbers);
             }
         } catch (DamagedDocumentException e) {
             damaged(key, record.partition(), record.offset(), e);
         }
     }
 
+    /** @param ignoredNumbers whether the writer has passed on the numbers of versions without knowing them */
     private void hold(
-            RecordKey key, Optional<DocumentPosition> before, byte[] json, GroupSummary summary, TopicRecord record)
+            RecordKey key,
+            Optional<DocumentPosition> before,
+            byte[] json,
+            GroupSummary summary,
+            TopicRecord record,
+            boolean ignoredNumbers)
             throws DamagedDocumentException {
         String groupId = summary.groupId();
         if (before.isEmpty()) {
@@ -367,10 +380,8 @@ final class TopicDocuments implements TopicSink, AutoCloseable {
             ownership.markUnclaimed(groupId);
         }
         leases.put(groupId, record.lease());
-        // If the writer of this record had not read the current document, the record may lack that document's versions.
-        if (before.isPresent() && before.get().isUnknownTo(record)) {
-            Optional<GroupDocument> merged =
-                    merged(before.get(), json, record.lease().history());
+        if (before.isPresent()) {
+            Optional<GroupDocument> merged = reconciled(before.get(), json, record, ignoredNumbers);
             if (merged.isPresent() && holdMerged(merged.get(), key, record)) {
                 return;
             }
@@ -411,12 +422,34 @@ final class TopicDocuments implements TopicSink, AutoCloseable {
         return true;
     }
 
-    /**
-     * Merges two documents. Returns empty if the earlier document is gone, or adds nothing to the later document.
-     *
-     * @param history the number of versions that the group's owner keeps
-     */
-    private Optional<GroupDocument> merged(DocumentPosition earlier, byte[] later, int history)
+    /** Returns the document that replaces that of a record, if the record lacks something of the current document. */
+    private Optional<GroupDocument> reconciled(
+            DocumentPosition current, byte[] json, TopicRecord record, boolean ignoredNumbers)
+            throws DamagedDocumentException {
+        // If the writer of this record had not read the current document, the record may lack that document's versions.
+        if (current.isUnknownTo(record)) {
+            HistoryLimits ofOwner = limits.keeping(record.lease().history());
+            return combined(
+                    current,
+                    json,
+                    (later, earlier) -> Optional.of(ofOwner.merge(later, earlier))
+                            .filter(merged -> ignoredNumbers || !merged.hasSameVersionsAs(later)));
+        }
+        if (!ignoredNumbers) {
+            return Optional.empty();
+        }
+        return combined(
+                current,
+                json,
+                (later, earlier) -> Optional.of(later.numberedAfter(earlier))
+                        .filter(numbered -> !current.complete() || !numbered.hasSameVersionsAs(later)));
+    }
+
+    /** Combines a later document with an earlier one. Returns empty if the earlier document is gone. */
+    private Optional<GroupDocument> combined(
+            DocumentPosition earlier,
+            byte[] later,
+            BiFunction<GroupDocument, GroupDocument, Optional<GroupDocument>> combine)
             throws DamagedDocumentException {
         Optional<InputStream> json = contents.open(earlier, aboutToBeReplaced -> {});
         if (json.isEmpty()) {
@@ -425,10 +458,7 @@ final class TopicDocuments implements TopicSink, AutoCloseable {
         try {
             Optional<GroupDocument> older = GroupDocumentJson.read(json.get(), Integer.MAX_VALUE);
             Optional<GroupDocument> newer = GroupDocumentJson.read(later);
-            return older.isEmpty() || newer.isEmpty()
-                    ? Optional.empty()
-                    : Optional.of(limits.keeping(history).merge(newer.get(), older.get()))
-                            .filter(merged -> !merged.hasSameVersionsAs(newer.get()));
+            return older.isEmpty() || newer.isEmpty() ? Optional.empty() : combine.apply(newer.get(), older.get());
         } catch (DescriptionStoreException e) {
             warnings.warn(
                     "merge",

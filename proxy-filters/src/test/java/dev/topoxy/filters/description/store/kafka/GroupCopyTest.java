@@ -59,6 +59,10 @@ class GroupCopyTest {
 
     /** Adds a record whose writer has read no earlier one. An empty cluster id stands for a missing header. */
     private void write(StoredGroup topic, String key, String clusterId, byte[] value) {
+        write(topic, key, clusterId, value, -1);
+    }
+
+    private void write(StoredGroup topic, String key, String clusterId, byte[] value, long after) {
         tick++;
         topic.read(new TopicRecord(
                 key,
@@ -66,7 +70,7 @@ class GroupCopyTest {
                 0,
                 tick,
                 tick,
-                OptionalLong.of(-1),
+                OptionalLong.of(after),
                 Optional.of(clusterId).filter(id -> !id.isEmpty())));
     }
 
@@ -90,13 +94,26 @@ class GroupCopyTest {
         assertThat(copiedVersions(true)).containsExactly("a", "c", "b");
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void moved_versions_keep_their_numbers(boolean prefersTarget) throws Exception {
+        write(target, PLAIN, "own", history("a"));
+        write(source, PLAIN, "own", history("b", "c"));
+
+        assertThat(GroupDocumentJson.read(copy(prefersTarget).get(0).value())
+                        .orElseThrow()
+                        .versions())
+                .extracting(each -> each.memberId() + each.number())
+                .containsExactlyInAnyOrder("b1", "c2", "a3");
+    }
+
     @Test
     void a_second_move_writes_nothing() throws Exception {
         write(source, PLAIN, "own", history("a", "b", "c", "b", "c"));
         write(target, PLAIN, "own", history("b"));
         assertThat(copiedVersions(false)).containsExactly("b", "c", "a");
 
-        write(target, PLAIN, "own", copy(false).get(0).value());
+        write(target, PLAIN, "own", copy(false).get(0).value(), tick);
 
         assertThat(copy(false)).isEmpty();
     }

@@ -77,8 +77,10 @@ class ReleasedRecordsTest {
                 10);
 
         assertThat(repeated).hasSize(5);
+        assertThat(repeated).extracting(DescriptionVersion::number).containsExactly(5, 4, 3, 2, 1);
+        assertThat(after.versions()).hasSize(2);
         assertThat(after.current().digest()).isEqualTo(crashing.digest());
-        assertThat(after.byNumber())
+        assertThat(List.of(after.numbered(1).orElseThrow(), after.numbered(2).orElseThrow()))
                 .extracting(DescriptionVersion::firstStoredAt)
                 .containsExactly(repeated.get(4).storedAt(), repeated.get(3).storedAt());
     }

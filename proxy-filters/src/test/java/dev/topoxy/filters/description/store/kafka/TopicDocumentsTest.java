@@ -8,8 +8,7 @@ import dev.topoxy.filters.description.store.DescriptionVersion;
 import dev.topoxy.filters.description.store.GroupDocument;
 import dev.topoxy.filters.description.store.GroupDocumentJson;
 import dev.topoxy.filters.description.store.GroupSummary;
-import dev.topoxy.filters.description.store.GroupSummary.FirstRun;
-import dev.topoxy.filters.description.store.GroupSummary.FirstRuns;
+import dev.topoxy.filters.description.store.GroupSummary.Numbering;
 import dev.topoxy.filters.description.store.PackedJson;
 import dev.topoxy.filters.description.store.RejectedVersion;
 import dev.topoxy.filters.description.store.Retention;
@@ -265,7 +264,8 @@ class TopicDocumentsTest {
         DescriptionVersion first = version(1, "a");
         byte[] json = GroupDocumentJson.write(document(version(2, "b"), first));
         GroupSummary pushed = GroupDocumentJson.readSummary(json).orElseThrow();
-        var observed = Optional.of(new GroupSummary.Observed(NOW.plusNanos(1), 3, NOW.plusSeconds(2), true));
+        var observed = Optional.of(new GroupSummary.Observed(
+                NOW.plusNanos(1), 3, NOW.plusSeconds(2), true, new Numbering(15, 14, NOW, 5)));
         var summary = new GroupSummary(
                 "g",
                 NOW,
@@ -274,8 +274,9 @@ class TopicDocumentsTest {
                 first.digest(),
                 NOW,
                 4,
+                new Numbering(12, 13, NOW.minusSeconds(9), 2),
                 observed,
-                Optional.of(new FirstRuns(new FirstRun(2, NOW.minusSeconds(9)), new FirstRun(5, NOW))));
+                16);
         byte[] header = SummaryHeader.write(summary, json);
 
         assertThat(document(version(2, "b"), first).summary()).isEqualTo(pushed);
@@ -292,15 +293,25 @@ class TopicDocumentsTest {
     }
 
     @Test
-    void the_shorter_header_of_an_earlier_release_is_used_unless_a_version_has_returned() {
+    void the_shorter_header_of_an_earlier_release_is_used_unless_a_version_has_returned_or_has_a_number() {
         GroupDocument plain = document(version(2, "b"), version(1, "a"));
         for (GroupDocument document : List.of(plain, plain.with(version(3, "a"), 10))) {
-            byte[] json = GroupDocumentJson.write(document);
-            byte[] header = SummaryHeader.write(plain.summary(), json);
+            byte[] numbered = GroupDocumentJson.write(document);
+            byte[] unnumbered = new String(numbered, StandardCharsets.UTF_8)
+                    .replaceAll(",\"(number|lastNumber)\":\\d+|,\"deployments\":\\[.*?]", "")
+                    .getBytes(StandardCharsets.UTF_8);
+            for (byte[] json : List.of(numbered, unnumbered)) {
+                byte[] header = SummaryHeader.write(plain.summary(), json);
+                // Without the places and the numbers, with or without the flag that says so.
+                byte[] ofRelease = Arrays.copyOf(header, header.length - 2 * 16 - 5 * 4);
+                ofRelease[ofRelease.length - 1] = 0;
 
-            assertThat(SummaryHeader.read(Arrays.copyOf(header, header.length - 1), "g", json)
-                            .isPresent())
-                    .isEqualTo(document.equals(plain));
+                for (byte[] shorter : List.of(ofRelease, Arrays.copyOf(ofRelease, ofRelease.length - 1))) {
+                    assertThat(SummaryHeader.read(shorter, "g", json))
+                            .isEqualTo(Optional.of(plain.summary())
+                                    .filter(any -> document.equals(plain) && Arrays.equals(json, unnumbered)));
+                }
+            }
         }
     }
 
