@@ -42,7 +42,7 @@ abstract class VersionsCases extends PageCases {
         browser.click(".history li:last-child button");
         awaitText(".versions .message", "The earliest version");
         String address = browser.evaluate("location.hash.slice(2)").textValue();
-        assertThat(address).as("a time, because numbers change").contains("/versions?version=20");
+        assertThat(address).as("the time of a deployment").contains("/versions?version=20");
         open(address);
         awaitText(".versions .message", "The earliest version");
         open(application("invoices", "/versions?version=2020-01-01T00%3A00%3A00Z"));

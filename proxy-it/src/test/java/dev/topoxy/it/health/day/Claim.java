@@ -10,8 +10,6 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
-import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
@@ -162,9 +160,8 @@ record Claim(String name, Check check) {
         if (!facts.isDead()) {
             assertThat(shown.path("protocol").asText()).isEqualTo(current.protocol());
         }
-        Set<String> ran = new TreeSet<>();
-        facts.runs().forEach(run -> ran.add((run.isReturn() ? "returned " : "deployed ") + run.number()));
-        List<String> history = new ArrayList<>(ran);
+        List<String> history = new ArrayList<>();
+        facts.runs().forEach(run -> history.add((run.isReturn() ? "returned " : "deployed ") + run.number()));
         facts.faults().stream()
                 .filter(fault -> fault.trouble() == Trouble.REFUSED_VERSION)
                 .forEach(refusal -> history.add("rejected "));

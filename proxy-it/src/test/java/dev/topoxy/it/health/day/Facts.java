@@ -68,11 +68,20 @@ final class Facts {
         int number = earlier.map(Run::number)
                 .orElse(runs.stream().mapToInt(Run::number).max().orElse(0) + 1);
         Run run = new Run(code, number, earlier.isPresent(), protocol, new Period(), new Period());
+        String words = lastRun().map(before -> titleOf(before.number, run)).orElse(FIRST_VERSION);
         runs.add(run);
-        String started = number == 1 ? FIRST_VERSION : "Version " + number + " started";
         events.add(new Event("joined", "joined", true, run.start));
-        events.add(new Event("version", run.isReturn ? "Version " + number + " returned" : started, true, run.start));
+        events.add(new Event("version", words, true, run.start));
         return run;
+    }
+
+    private static String titleOf(int from, Run run) {
+        if (!run.isReturn) {
+            return "Version " + run.number + " replaced version " + from;
+        }
+        return run.number < from
+                ? "Version " + from + " was rolled back to version " + run.number
+                : "Version " + run.number + " returned, and replaced version " + from;
     }
 
     List<Run> runs() {
