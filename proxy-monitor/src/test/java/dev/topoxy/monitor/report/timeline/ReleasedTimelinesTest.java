@@ -81,6 +81,15 @@ class ReleasedTimelinesTest {
         assertCompatible(release, application, Base64.getDecoder().decode(newest.split("\t", 2)[1]));
     }
 
+    @ParameterizedTest
+    @CsvSource({"4e4bccbb1, brokers-down", "4e4bccbb1, poison-restarts-a"})
+    void a_timeline_of_a_replayed_incident_opens_whole_and_is_written_as_it_was(String release, String recording)
+            throws IOException {
+        Path file = RELEASES.resolve(release).resolve("replayed-timelines/" + recording + ".bin");
+
+        assertCompatible(release, recording, Files.readAllBytes(file));
+    }
+
     private static void assertCompatible(String release, String application, byte[] stored) throws IOException {
         Document document = RecordBytes.read(stored, Document.class).orElseThrow();
         JsonNode served = new ObjectMapper()
@@ -88,7 +97,8 @@ class ReleasedTimelinesTest {
                         .resolve("expected/" + application + ".timeline.json")
                         .toFile());
 
-        assertThat(document.timeline().events().stream().map(ReleasedTimelinesTest::fields))
+        // A proxy merges the stored timeline into its own before it shows it.
+        assertThat(Timeline.EMPTY.with(document.timeline()).shown().incidents().stream().map(incident -> fields(incident.first())))
                 .isNotEmpty()
                 .containsExactlyElementsOf(served.path("events")
                         .valueStream()
@@ -104,8 +114,8 @@ class ReleasedTimelinesTest {
                 event.type().name().toLowerCase(Locale.ROOT),
                 event.time().toString(),
                 Integer.toString(event.count()),
-                event.account().title(),
-                event.account().text(),
+                event.summary().title(),
+                event.summary().text(),
                 event.account().command().orElse(""));
     }
 
