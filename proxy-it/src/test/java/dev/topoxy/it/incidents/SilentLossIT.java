@@ -387,19 +387,25 @@ class SilentLossIT {
                     .path("events")
                     .valueStream()
                     .filter(event -> event.path("type").asText().equals(type))
+                    .flatMap(event -> Stream.concat(
+                            Stream.of(event), event.path("changes").valueStream()))
                     .map(event -> event.path("title").asText() + " "
                             + event.path("text").asText())
                     .collect(Collectors.joining("\n"));
         }
 
-        /** Waits for a problem in the timeline, which keeps it after its end. */
+        /** Waits for a problem in the timeline, which keeps it after its end. Its latest entry has the count. */
         void expectCount(String kind, String words, long records) {
             await().untilAsserted(() -> assertThat(api.timeline(scene.name).path("events"))
                     .filteredOn(event -> event.path("title").asText().startsWith("About"))
                     .singleElement()
                     .satisfies(event -> {
                         assertThat(event.path("kind").asText()).isEqualTo(kind);
-                        assertThat(event.path("title").asText())
+                        assertThat(event.path("changes")
+                                        .valueStream()
+                                        .reduce(event, (earlier, later) -> later)
+                                        .path("title")
+                                        .asText())
                                 .contains(HumanReadable.plural(records, "record"), words);
                     }));
         }

@@ -90,6 +90,36 @@ class PageInIncidentsIT extends StubbedPage {
         awaitText(".drawing .application", "lag unknown");
     }
 
+    @ParameterizedTest
+    @CsvSource({"1280", "390"})
+    void an_incident_has_its_first_cause_and_below_it_what_has_changed(int width) throws IOException {
+        browser.emulateScreen(width, 1400, false);
+        open("main", ".application-table");
+        browser.evaluate("""
+            proxy.edit = (path, data) => data.events && {...data, events: [
+              {type: 'problem', kind: 'falling_behind', severity: 'critical', state: 'ended', count: 1, instances: [],
+                time: '2026-12-17T03:00:00Z', writtenAt: '2026-12-17T03:01:00Z', last: '2026-12-17T03:11:00Z',
+                title: 'orders is falling behind',
+                text: '410 records wait, the oldest for 44 s. Nearly all are at shop-1. Speed up its code, or add threads.',
+                changes: [
+                  {time: '2026-12-17T03:04:00Z', title: 'orders is falling behind', text: 'Nearly all are at shop-2.'},
+                  {time: '2026-12-17T03:08:00Z', title: 'shop-by-country-repartition is falling behind',
+                    text: '9,000 records wait.', command: 'kafka-topics.sh --describe --topic shop-by-country-repartition'}]},
+              {type: 'joined', severity: 'info', count: 4, instances: ['shop-2', 'shop-3'], title: 'shop-2 joined.',
+                text: '6 tasks stopped.', time: '2026-12-17T03:03:00Z', last: '2026-12-17T03:07:00Z'}]};
+            location.hash = '#/%s/timeline';
+            """.formatted(SHOP));
+        await(".events .entry");
+        browser.screenshot(Path.of("target", "page", "incident-" + width + ".png"));
+
+        assertThat(textsOf(".events .problem").get(0))
+                .containsOnlyOnce("orders is falling behind")
+                .containsSubsequence("shop-1", "shop-2", "repartition is falling behind", "9,000 records", "Ended");
+        assertThat(textsOf(".events .problem .entry time")).hasSize(4);
+        assertThat(textsOf(".events .joined .chip").get(0)).startsWith("3 more");
+        assertThat(edge(".events .command", "right")).isLessThanOrEqualTo(edge(".days", "right"));
+    }
+
     @Test
     void a_deployment_has_a_band_of_full_height_and_an_ordinary_row() {
         open("main", ".application-table");

@@ -31,9 +31,8 @@ final class Facts {
     private Facts() {}
 
     static List<Integer> of(Problem problem) {
-        String title = VERB.matcher(FIGURE.matcher(problem.timelessTitle()).replaceAll(""))
-                .replaceAll("")
-                .replaceAll(" +", " ");
+        // The number of lost or repeated records does not tick: it only grows with a further loss.
+        String title = problem.kind().leavesHarm() ? problem.title() : withoutFigures(problem.timelessTitle());
         // That the cause has dropped out of sight is no change of the cause.
         List<String> admissions = problem.cause().filter(cause -> !cause.isKnown()).stream()
                 .flatMap(cause -> statements(cause.text().whole()))
@@ -48,6 +47,10 @@ final class Facts {
 
     static List<Integer> of(Stream<String> facts) {
         return facts.map(String::hashCode).distinct().sorted().toList();
+    }
+
+    private static String withoutFigures(String title) {
+        return VERB.matcher(FIGURE.matcher(title).replaceAll("")).replaceAll("").replaceAll(" +", " ");
     }
 
     private static Stream<String> statements(String text) {

@@ -51,9 +51,13 @@ final class OffsetBreakEvents {
                     event.add(each);
                 });
         return events.stream()
-                .map(breaks -> of(breaks)
-                        .foundAt(application.time(), Facts.of(breaks.stream().map(OffsetBreak::topic))))
+                .map(breaks -> of(breaks).foundAt(application.time(), facts(breaks)))
                 .toList();
+    }
+
+    /** A jump in a further partition adds an entry with the new sum. Jumps that Topoxy has forgotten add none. */
+    private static List<Integer> facts(List<OffsetBreak> breaks) {
+        return Facts.of(breaks.stream().map(each -> each.name() + " " + each.effect() + " " + each.records()));
     }
 
     private static OffsetBreak last(List<OffsetBreak> breaks) {

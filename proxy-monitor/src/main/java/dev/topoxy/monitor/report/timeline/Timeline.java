@@ -120,16 +120,16 @@ public record Timeline(List<TimelineEvent> events, Instant omittedUntil) {
 
     private static void merge(List<Incident> all, Incident other) {
         TimelineEvent event = other.first();
-        Predicate<TimelineEvent> isSame =
-                known -> continues(known, event) || (event.contradicts(known) && known.contradicts(event));
-        List<Incident> same = select(all, isSame);
+        List<Incident> same = select(all, known -> continues(known, event));
         if (!same.isEmpty()) {
             // The other proxy may have one entry where this one has several. They all stay.
             Incident extended = extended(same, event);
             replace(all, last(same), extended);
             Incident earliest = same.size() == 1 ? extended : same.get(0);
             replace(all, earliest, earliest.withWordsOf(other));
-        } else if (select(all, event::contradicts).isEmpty()) {
+        } else if (event.known().shown() || select(all, event::contradicts).isEmpty()) {
+            // Of a join and a return that are the same occurrence, the one that has been shown stays.
+            all.removeIf(own -> !own.first().known().shown() && own.first().contradicts(event));
             all.add(other);
         }
     }
@@ -241,6 +241,15 @@ public record Timeline(List<TimelineEvent> events, Instant omittedUntil) {
         return events.stream()
                 .map(event -> List.of(event.time(), event.account(), event.count(), event.end()))
                 .collect(Collectors.toSet());
+    }
+
+    /** Returns whether another timeline has shown words or an end that this one does not have. */
+    boolean lacksShown(Timeline other) {
+        return other.events.stream()
+                .filter(event -> event.known().shown() && event.last().isAfter(omittedUntil))
+                .anyMatch(event -> events.stream()
+                        .filter(event::saysSameAs)
+                        .noneMatch(known -> known.hasEnded() || !event.known().endShown() || event.count() > 1));
     }
 
     /** Returns this timeline after a user has been given it. */

@@ -178,6 +178,8 @@ final class TimelineArchive {
                 state.isStored()
                         && Duration.between(state.writtenAt(), now).abs().compareTo(detailsInterval) >= 0;
             case EVENTS -> state.writes().permits(now) && (state.isStored() || firstWrites.permits(now));
+            // A diagnosis adds entries at most every few seconds, and few applications are being looked at.
+            case SHOWN_ENTRIES -> state.isStored() || firstWrites.permits(now);
         };
     }
 

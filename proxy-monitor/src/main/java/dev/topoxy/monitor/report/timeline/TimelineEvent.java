@@ -227,9 +227,10 @@ public record TimelineEvent(
         return account.title.equals(other.account.title) && account.text.equals(other.account.text);
     }
 
-    /** Returns whether both entries have the same words, and give them the same time. */
+    /** Returns whether both entries have the same words, and give them the same time, to the second. */
     boolean saysSameAs(TimelineEvent other) {
-        return hasSameWords(other) && isNear(writtenAt(), other.writtenAt(), MARGIN);
+        return hasSameWords(other)
+                && writtenAt().getEpochSecond() == other.writtenAt().getEpochSecond();
     }
 
     /** Returns whether both entries have ended, at the same moment. */
@@ -268,8 +269,7 @@ public record TimelineEvent(
             return this;
         }
         Optional<Provenance> taken = other.provenance.map(its -> its.withShown(its.shown(), known().endShown()));
-        return new TimelineEvent(
-                type, other.kind, subject, other.time, last, end, count, instances, other.account, taken);
+        return new TimelineEvent(type, kind, subject, other.time, last, end, count, instances, other.account, taken);
     }
 
     /**

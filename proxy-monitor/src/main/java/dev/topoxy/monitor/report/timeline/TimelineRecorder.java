@@ -119,6 +119,9 @@ public final class TimelineRecorder {
                 .orElseGet(() -> current.after(
                                 application, versionAnd(open, application, groups), now.minus(Timelines.UNSETTLED))
                         .timeline());
+        if (timelines.find(application.name()).orElse(Entry.NEW).unsaved() == Unsaved.SHOWN_ENTRIES) {
+            save();
+        }
         Timeline timeline = shown.at(now);
         return new ApplicationTimeline(
                 now,

@@ -189,7 +189,12 @@ final class Timelines {
             Entry merged = entry.withSaved(entry.timeline().with(stored));
             Entry complete = merged.with(merged.timeline().with(found));
             Timeline shown = complete.timeline().shown();
-            put(application, complete.withSaved(shown));
+            Timeline shownBefore = complete.timeline().without(event -> !event.equals(event.shown()));
+            boolean isUrgent = complete.unsaved() == Unsaved.EVENTS && shownBefore.lacksShown(shown);
+            put(
+                    application,
+                    complete.withSaved(shown)
+                            .with(isUrgent ? Unsaved.SHOWN_ENTRIES : complete.unsaved(), entry.archived()));
             return shown;
         });
     }

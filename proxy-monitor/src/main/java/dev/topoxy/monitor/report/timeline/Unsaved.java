@@ -8,13 +8,19 @@ enum Unsaved {
     DETAILS,
 
     /** A new entry, a repetition of an event, or the end of a problem. */
-    EVENTS;
+    EVENTS,
+
+    /** An entry that a user has been shown, and that a crash must therefore not lose. */
+    SHOWN_ENTRIES;
 
     static Unsaved between(Timeline saved, Timeline current) {
         if (saved.equals(current)) {
             return NOTHING;
         }
-        return saved.lacks(current) ? EVENTS : DETAILS;
+        if (!saved.lacks(current)) {
+            return DETAILS;
+        }
+        return saved.lacksShown(current) ? SHOWN_ENTRIES : EVENTS;
     }
 
     static Unsaved between(DayOfLag saved, DayOfLag current) {

@@ -95,6 +95,16 @@ class IncidentTest {
     }
 
     @Test
+    void a_further_loss_of_records_is_a_further_entry() {
+        Timeline timeline = Timeline.EMPTY
+                .with(found(60, problem(Kind.RECORDS_LOST, 0, "About 40 records were skipped", "")))
+                .with(found(90, problem(Kind.RECORDS_LOST, 0, "About 900 records were skipped", "")));
+
+        assertThat(lines(timeline))
+                .containsExactly("60 About 40 records were skipped.", "90 About 900 records were skipped.");
+    }
+
+    @Test
     void a_lag_does_not_become_the_effect_of_a_later_crash() {
         Timeline timeline = Timeline.EMPTY
                 .with(behind(30, "Nearly all are in partition 0."))

@@ -98,7 +98,8 @@ class ReleasedTimelinesTest {
                         .toFile());
 
         // A proxy merges the stored timeline into its own before it shows it.
-        assertThat(Timeline.EMPTY.with(document.timeline()).shown().incidents().stream().map(incident -> fields(incident.first())))
+        assertThat(Timeline.EMPTY.with(document.timeline()).shown().incidents().stream()
+                        .map(incident -> fields(incident.first())))
                 .isNotEmpty()
                 .containsExactlyElementsOf(served.path("events")
                         .valueStream()

@@ -191,6 +191,28 @@ class TimelineArchiveTest {
     }
 
     @Test
+    void an_entry_that_is_shown_during_a_crash_loop_is_stored_at_once_and_repetitions_are_not() {
+        Proxy proxy = new Proxy();
+        for (int run = 1; run <= 40; run++) {
+            Origin member = group.start(run, 1);
+            pass(15, proxy);
+            group.leave(member);
+            pass(15, proxy);
+            proxy.timelines.show(SHOP, Timeline.EMPTY, List.of());
+        }
+        assertThat(store.writes).isLessThanOrEqualTo(12 + 40 * 30 / 25);
+
+        for (Kind kind : List.of(Kind.RESTART_LOOP, Kind.STOPPED, Kind.FENCED)) {
+            problems = List.of(Problem.of(kind, "", kind.name(), "Text.", group.now));
+            pass(5, proxy);
+            proxy.timelines.show(SHOP, Timeline.EMPTY, List.of());
+            proxy.archive.update();
+
+            assertThat(new Proxy().events()).extracting(TimelineEvent::kind).contains(kind.name());
+        }
+    }
+
+    @Test
     void a_crash_of_a_single_proxy_loses_at_most_a_minute_of_an_open_problem() {
         store.shared = false;
         Proxy proxy = new Proxy();
