@@ -188,7 +188,7 @@ export class ChangeNotes {
       const kept = this.incomplete ? undefined : 'kept';
       return {note: change === 'added' ? 'new' : change === 'removed' ? 'no longer used' : kept};
     }
-    return {note: change === 'added' ? 'starts empty' : change === 'removed' ? 'contents lost' : 'data at risk', tone: 'loss'};
+    return {note: change === 'added' ? 'starts empty' : change === 'removed' ? 'left behind' : 'data at risk', tone: 'loss'};
   }
 
   topic({name, role, change}) {
