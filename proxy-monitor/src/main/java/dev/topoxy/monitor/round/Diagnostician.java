@@ -8,6 +8,7 @@ import dev.topoxy.filters.group.GroupKind;
 import dev.topoxy.filters.group.Rebalance.Reason;
 import dev.topoxy.filters.support.TaskRunner;
 import dev.topoxy.filters.topology.TopicFlow;
+import dev.topoxy.monitor.judge.diagnosis.AffectedTask;
 import dev.topoxy.monitor.judge.diagnosis.Diagnosis;
 import dev.topoxy.monitor.judge.diagnosis.FindingText;
 import dev.topoxy.monitor.judge.diagnosis.Lineage;
@@ -238,6 +239,7 @@ public final class Diagnostician {
                         .orElse(gap.isHarmful())));
         found.replaceAll(
                 problem -> StalledTaskDiagnosis.withCause(problem, application, () -> flowOf(application, directory)));
+        found.replaceAll(problem -> AffectedTask.addTo(problem, application, () -> flowOf(application, directory)));
         if (offsets.isOnlyListed(name)) {
             found.replaceAll(problem ->
                     problem.adding(FindingText.of("Topoxy has not seen this group use a proxy since it started.")));

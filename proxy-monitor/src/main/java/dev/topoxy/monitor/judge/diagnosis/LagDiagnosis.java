@@ -307,20 +307,19 @@ final class LagDiagnosis {
         Optional<String> member = hot.or(() -> ofSlowMember).orElse(first).member();
         MainActivity activity = MainActivity.ofMember(application, member, problem.since());
         if (hot.isPresent()) {
-            return locate(
-                            problem,
-                            hot.get(),
-                            hot.get().minimumBacklog().map(Backlog::offset).orElse(0L))
+            return locate(problem, hot.get())
                     .adding(FindingText.of(
                             "Nearly all are in partition " + hot.get().partition() + "."))
                     .explainedBy(activity.whySlow("check whether a few keys have most of the records"));
         }
+        boolean isOnlyOneBehind = inTopic.stream().allMatch(each -> each.equals(first) || each.isKeepingUp());
+        Problem located = isOnlyOneBehind ? locate(problem, first) : problem;
         return ofSlowMember
                 .flatMap(PartitionOffsets::member)
                 .flatMap(application.instances()::ofMember)
-                .map(instance -> problem.adding(FindingText.of("Nearly all are at " + instance + "."))
+                .map(instance -> located.adding(FindingText.of("Nearly all are at " + instance + "."))
                         .atMember(member))
-                .orElse(problem)
+                .orElse(located)
                 .explainedBy(activity.whySlow(Advice.forScaling(application, member)));
     }
 
@@ -342,6 +341,13 @@ final class LagDiagnosis {
         return partitions.stream()
                 .mapToLong(each -> each.backlog().map(Backlog::overdue).orElseGet(each::leastLag))
                 .sum();
+    }
+
+    private Problem locate(Problem problem, PartitionOffsets partition) {
+        return locate(
+                problem,
+                partition,
+                partition.minimumBacklog().map(Backlog::offset).orElse(0L));
     }
 
     private Problem locate(Problem problem, PartitionOffsets partition, long offset) {

@@ -3,6 +3,8 @@ package dev.topoxy.monitor.observe.offset;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.topoxy.filters.support.HumanReadable;
+import dev.topoxy.filters.topology.TopicFlow;
+import dev.topoxy.monitor.judge.diagnosis.AffectedTask;
 import dev.topoxy.monitor.judge.diagnosis.Problem;
 import dev.topoxy.monitor.judge.diagnosis.Problem.Kind;
 import dev.topoxy.monitor.judge.diagnosis.ProblemEvent;
@@ -15,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -456,5 +459,34 @@ class LagProblemsTest {
 
         expect(Kind.FALLING_BEHIND, 0);
         assertThat(world.problems().get(0).title()).isEqualTo("payments is falling behind");
+    }
+
+    @Test
+    void the_only_partition_that_falls_behind_is_named_with_its_task_although_others_have_much_of_the_lag() {
+        world.input = any -> {
+            world.log(0).append(400);
+            world.log(1).append(10);
+        };
+        world.start(0).reportTasks("0_0", "1_0");
+        SimulatedConsumer slow = world.start(1);
+        slow.reportTasks("0_1", "1_1");
+        slow.speed = 2;
+        world.secondsUntil(() -> !world.problems().isEmpty());
+        world.run(20);
+        Problem problem = world.problems().get(0);
+        assertThat(problem.partition()).hasValue(1);
+        assertThat(problem.task()).isEmpty();
+
+        TopicFlow flow =
+                new TopicFlow(List.of(reading("0", "refunds"), reading("1", Simulation.TOPIC)), List.of(), Set.of());
+
+        assertThat(AffectedTask.addTo(problem, world.shop(), () -> Optional.of(flow))
+                        .task())
+                .contains("1_1");
+    }
+
+    private static TopicFlow.Subtopology reading(String id, String topic) {
+        return new TopicFlow.Subtopology(
+                id, List.of(topic), List.of(), List.of(), List.of(), List.of(), List.of(), false);
     }
 }
