@@ -260,6 +260,10 @@ public final class Diagnostician {
                 snapshots.shortage(name).isPresent());
         List<Problem> reported = problems.reported(name);
         keepEvidence(application, application.hasLiveMembers() ? List.of() : reported);
+        reported.stream()
+                .filter(problem -> problem.kind() == Problem.Kind.FALLING_BEHIND)
+                .flatMap(problem -> problem.topic().stream())
+                .forEach(topic -> offsets.fallsBehind(name, topic));
         keepLearned(application);
         timelines.record(application, problems.open(name), snapshots.sources().catalog());
         Map<String, Reason> restoring = new HashMap<>();

@@ -207,6 +207,11 @@ public final class ClusterOffsets {
         return result.offsets();
     }
 
+    /** Notes that a group is reported to fall behind in a topic, so that this backlog is not learned as normal. */
+    public void fallsBehind(String group, String topic) {
+        progress.find(group).ifPresent(known -> known.fallsBehind(topic, tracker.now()));
+    }
+
     /** Drops the offsets that this proxy has seen of a group, and the queries that would bring them back. */
     public void forget(String group) {
         tracker.forget(group);

@@ -47,6 +47,7 @@ final class GroupProgress {
     private CountedTopics savedTopics = CountedTopics.NONE;
 
     private final LearnedBaselines baselines = new LearnedBaselines();
+    private final MemberRhythms memberRhythms = new MemberRhythms();
     private JobSchedule schedule = JobSchedule.NONE;
 
     /**
@@ -103,6 +104,11 @@ final class GroupProgress {
     /** Returns whether the group runs without a topic that still counts. */
     synchronized boolean runsWithout(String topic) {
         return topics.abandoned().contains(topic) || topics.mayBeRetired().contains(topic);
+    }
+
+    /** Keeps the backlog of a topic, which is reported as a problem, from being learned as normal. */
+    synchronized void fallsBehind(String topic, ClockReading now) {
+        baselines.fallsBehind(topic, now.millis());
     }
 
     /** Adds the topics that an earlier run of this proxy has saved. Unlike the rest, they need no current offsets. */
@@ -202,11 +208,15 @@ final class GroupProgress {
 
         baselines.expire(group.now().millis());
         CommitRhythm rhythm = baselines.rhythm();
-        List<Wait> waits = new ArrayList<>();
+        Map<String, Wait> waits = new HashMap<>();
         List<PartitionFigures> figures = read.stream()
-                .map(each -> update(each, group, rhythm, waits::add))
+                .map(each -> update(each, group, rhythm, wait -> waits.merge(each.memberId(), wait, Wait::max)))
                 .toList();
-        waits.stream()
+        if (group.isStreams()) {
+            waits.forEach((member, wait) -> memberRhythms.committed(member, wait.whileReading, group.observedUntil()));
+            memberRhythms.retain(read.stream().map(ReadPartition::memberId).collect(Collectors.toSet()));
+        }
+        waits.values().stream()
                 .reduce(Wait::max)
                 .ifPresent(wait -> baselines.committed(
                         wait.whileReading, wait.whileFetching, wait.wasBlocked, group.observedUntil()));
@@ -317,7 +327,8 @@ final class GroupProgress {
         // Read the delay first, because the next sample of the log drops the arrival times of the processed records.
         OptionalLong delay =
                 move == Move.ADVANCED && position.isCommit() ? progress.waitOfLastRecord() : OptionalLong.empty();
-        PartitionFigures figures = new PartitionFigures(partition, position, progress, group, rhythm, baselines);
+        PartitionFigures figures = new PartitionFigures(
+                partition, position, progress, group, memberRhythms.of(partition, progress, group, rhythm), baselines);
         String topic = partition.facts().topic();
         PartitionConditions.note(figures, position, move, group);
         // The delay of a group that falls behind is not intended, even if it is the first one that this proxy has seen.
@@ -347,9 +358,8 @@ final class GroupProgress {
                 : Math.max(0, progress.movedAt() - Math.max(since, progress.memberAdvancedAt()));
     }
 
-    private List<PartitionAssessment> assess(
-            List<PartitionFigures> all, GroupSituation group, CommitRhythm rhythm, boolean runsElsewhere) {
-        TimelinessAssessment timeliness = new TimelinessAssessment(group, rhythm, schedule.usualPause());
+    private List<PartitionAssessment> assess(List<PartitionFigures> all, GroupSituation group, boolean runsElsewhere) {
+        TimelinessAssessment timeliness = new TimelinessAssessment(group, schedule.usualPause());
         List<PartitionAssessment> judged = new ArrayList<>();
 
         var byMember = all.stream()
@@ -364,7 +374,7 @@ final class GroupProgress {
                     .forEach(each -> each.memberAdvanced(member.isEmpty() ? each.advancedAt() : advancedAt));
             timeliness.of(own).forEach((each, present) -> {
                 var counted = each.progress().count(present, group);
-                judged.add(new PartitionAssessment(each, each.backlog(), group, rhythm, runsElsewhere, counted));
+                judged.add(new PartitionAssessment(each, each.backlog(), group, runsElsewhere, counted));
             });
         });
         return judged;
@@ -373,16 +383,14 @@ final class GroupProgress {
     private List<String> learned(ClockReading now) {
         Optional<String> job = schedule.usualPause()
                 .map(pause -> "It is a job that pauses for about " + HumanReadable.duration(pause) + ".");
-        Stream<LearnedBaseline> unusual = baselines.list(now).stream().filter(LearnedBaseline::isUnusual);
-        return Stream.concat(job.stream(), unusual.map(LearnedBaseline::sentence))
-                .toList();
+        return Stream.concat(job.stream(), baselines.sentences(now)).toList();
     }
 
     private GroupOffsets snapshot(
             List<PartitionFigures> all, GroupSituation group, CommitRhythm rhythm, Optional<String> whyCut) {
 
         boolean runsElsewhere = runsElsewhere(all, group, rhythm);
-        List<PartitionAssessment> judged = assess(all, group, rhythm, runsElsewhere);
+        List<PartitionAssessment> judged = assess(all, group, runsElsewhere);
         ObservedOffsets facts = group.facts();
         ClockReading now = group.now();
         Optional<String> whyIncomplete = whyCut.or(() -> facts.whyUnknown().filter(any -> facts.incomplete()));

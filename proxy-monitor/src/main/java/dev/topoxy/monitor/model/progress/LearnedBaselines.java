@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.LongFunction;
+import java.util.stream.Stream;
 
 /**
  * Learns the normal timing of one group: how often it commits, how long the records of each topic wait, and how long
@@ -70,6 +71,21 @@ final class LearnedBaselines {
     }
 
     /**
+     * Records that the group is reported to fall behind in a topic. Unless it had a steady delay before, no delay is normal
+     * from now on. Otherwise the backlog would become normal as soon as it stopped growing, and end its own alarm.
+     */
+    void fallsBehind(String topic, long now) {
+        if (!hasSteadyDelay(topic)) {
+            put(delays, topic, UsualDelay.withNormal(Duration.ZERO, now));
+        }
+    }
+
+    private boolean hasSteadyDelay(String topic) {
+        UsualDelay usual = delays.get(topic);
+        return usual != null && usual.isSteady();
+    }
+
+    /**
      * Records a committed transaction. A transaction that has written to several partitions of the topic counts once.
      */
     void transactionCommitted(String topic, long from, long to) {
@@ -116,6 +132,13 @@ final class LearnedBaselines {
         transactions.forEach((topic, each) -> all.add(
                 new LearnedBaseline(Kind.TRANSACTIONS, topic, rounded(each.usual()), day.apply(each.confirmedAt()))));
         return all;
+    }
+
+    /** Returns a sentence for each baseline that gives the group more time than the defaults. */
+    Stream<String> sentences(ClockReading now) {
+        return list(now).stream()
+                .filter(each -> each.isUnusual() && (each.kind() != Kind.DELAY || hasSteadyDelay(each.topic())))
+                .map(LearnedBaseline::sentence);
     }
 
     private static Duration rounded(Duration length) {

@@ -30,7 +30,6 @@ record PartitionAssessment(
         PartitionFigures figures,
         Optional<Backlog> backlog,
         GroupSituation group,
-        CommitRhythm rhythm,
         boolean groupRunsElsewhere,
         PartitionOffsets.Timeliness timeliness) {
     private static final String UNCOMMITTED =
@@ -90,7 +89,7 @@ record PartitionAssessment(
      * </ol>
      */
     private boolean isBlocked() {
-        Duration timeout = rhythm.blockedAfter(figures.partition().isFetched(group));
+        Duration timeout = figures.rhythm().blockedAfter(figures.partition().isFetched(group));
         return group.isCurrent(figures.freshness().commitKnownAt())
                 && figures.lag().hasRecordsForCertain()
                 && figures.lag().unprocessedFor().compareTo(timeout) >= 0

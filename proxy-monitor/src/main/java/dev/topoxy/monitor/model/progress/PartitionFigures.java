@@ -54,6 +54,10 @@ final class PartitionFigures {
         return partition;
     }
 
+    CommitRhythm rhythm() {
+        return rhythm;
+    }
+
     PartitionProgress progress() {
         return progress;
     }

@@ -336,6 +336,14 @@ final class PartitionProgress {
         fetches.forgetBefore(time - WINDOW_MS);
     }
 
+    /** Returns whether the group keeps fetching the partition, and has fetched all records that are overdue. */
+    boolean hasFetchedInTime(ReadPartition partition, GroupSituation group) {
+        long dueBy =
+                group.observedUntil() - DiagnosisTimeouts.OVERDUE.duration().toMillis();
+        return partition.isFetched(group)
+                && partition.facts().fetch().orElseThrow().offset() >= ends.at(dueBy);
+    }
+
     /** Records whether a condition holds. If it did not hold before, the given time becomes its start. */
     void note(Condition condition, boolean holds, long time) {
         if (!holds) {

@@ -21,14 +21,12 @@ import java.util.stream.Stream;
 final class TimelinessAssessment {
 
     private final GroupSituation group;
-    private final CommitRhythm rhythm;
 
     /** How long records may wait because the group is a job between two runs. */
     private final Duration pause;
 
-    TimelinessAssessment(GroupSituation group, CommitRhythm rhythm, Optional<Duration> usualPause) {
+    TimelinessAssessment(GroupSituation group, Optional<Duration> usualPause) {
         this.group = group;
-        this.rhythm = rhythm;
         Optional<Duration> declared = group.application().declaredLimits().maxStopped();
         Optional<Duration> learned = usualPause.map(usual -> usual.plus(usual.dividedBy(4)));
         boolean isRunning = group.hasLiveMembers() && !group.application().hasRecentGap();
@@ -62,7 +60,8 @@ final class TimelinessAssessment {
             } else if (isOnTarget && gains) {
                 // Until a group is known to commit rarely, its fetches prove nothing. A client that hangs may fetch
                 // ahead.
-                boolean isProven = (each.reader().memberCommits() || rhythm.isRare()) && !mayLackTrough(ofMember);
+                boolean isProven =
+                        (each.reader().memberCommits() || each.rhythm().isRare()) && !mayLackTrough(ofMember);
                 judged.put(each, isProven ? Timeliness.CATCHING_UP : Timeliness.UNKNOWN);
             } else if (mayCatchUp || each.rates().mayBeConstantDelay()) {
                 judged.put(each, Timeliness.UNKNOWN);
@@ -137,6 +136,7 @@ final class TimelinessAssessment {
         if (behind == 0) {
             // The consumer has fetched all due records. Allow a margin for a group that commits rarely, because its
             // first commits only show a part of its long interval.
+            CommitRhythm rhythm = figures.rhythm();
             Duration margin = rhythm.isRare() ? rhythm.interval().dividedBy(2) : Duration.ZERO;
             return figures.overdue().count(allowed.plus(margin)) == 0 ? Timeliness.ON_TIME : Timeliness.UNKNOWN;
         } else if (behind <= ProcessedOffset.LIKELY_MARKERS
@@ -162,7 +162,8 @@ final class TimelinessAssessment {
         boolean mayFetchUnseen =
                 (group.application().hasRecentGap() && !figures.reader().memberCommits())
                         || (!group.hasHadMembers() && facts.fetch().isEmpty() && !hasLimit);
-        return mayFetchUnseen && figures.lag().stalled().compareTo(rhythm.blockedAfter(true)) < 0;
+        return mayFetchUnseen
+                && figures.lag().stalled().compareTo(figures.rhythm().blockedAfter(true)) < 0;
     }
 
     /**

@@ -9,25 +9,31 @@ import java.time.Duration;
  * wait for 60 s, a wait of up to 90 s is normal. Times are in milliseconds.
  *
  * @param latest the last wait. A short wait only counts if the next wait is short, too.
+ * @param isSteady whether a wait has ever been as long as the one before it, and still normal. Until then, the waits may
+ *     be those of a backlog that grows or shrinks.
  * @param confirmedAt when a record last waited no longer than is normal
  */
-record UsualDelay(long latest, long shortest, long confirmedAt) {
+record UsualDelay(long latest, long shortest, boolean isSteady, long confirmedAt) {
 
     static UsualDelay of(long waited, long now) {
-        return new UsualDelay(waited, Long.MAX_VALUE, now);
+        return new UsualDelay(waited, Long.MAX_VALUE, false, now);
     }
 
     /** Returns the state for which {@link #normal} returns the given duration. */
     static UsualDelay withNormal(Duration normal, long confirmedAt) {
         long waited = normal.toMillis() * 2 / 3;
-        return new UsualDelay(waited, waited, confirmedAt);
+        return new UsualDelay(waited, waited, true, confirmedAt);
     }
 
     /** Returns the state after the group has processed a record that had waited for the given time. */
     UsualDelay after(long waited, long now) {
         boolean confirms =
                 waited <= DiagnosisTimeouts.OVERDUE.orLonger(normal()).toMillis();
-        return new UsualDelay(waited, Math.min(shortest, Math.max(latest, waited)), confirms ? now : confirmedAt);
+        return new UsualDelay(
+                waited,
+                Math.min(shortest, Math.max(latest, waited)),
+                isSteady || (confirms && waited >= latest),
+                confirms ? now : confirmedAt);
     }
 
     /**

@@ -132,6 +132,60 @@ class NormalRhythmsTest {
         world.run(20 * MINUTE, () -> assertThat(kinds()).containsExactly(Kind.FALLING_BEHIND));
     }
 
+    @ParameterizedTest
+    @CsvSource({"2, false", "12, false", "8, true"})
+    void a_backlog_that_stops_growing_does_not_end_its_own_alarm(int firstSpeed, boolean proxyRestarts) {
+        world.checkpoints = Optional.of(LastingRecords.likeFiles(world::now));
+        world.restartProxy();
+        SimulatedConsumer consumer = world.start(0, 1).seenToStart();
+        consumer.speed = firstSpeed;
+        world.input(20);
+        world.run(200);
+        consumer.speed = 20;
+        if (proxyRestarts) {
+            world.restartProxy();
+            world.run(3 * MINUTE);
+        }
+
+        world.run(10 * MINUTE, () -> {
+            assertThat(kinds()).as("at %s", world.now()).containsExactly(Kind.FALLING_BEHIND);
+            assertThat(world.shop().offsets().learned()).isEmpty();
+        });
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, 2", "4000, 30"})
+    void a_backlog_that_is_worked_off_is_not_shown_as_normal(int backlog, int firstSpeed) {
+        world.log(0).append(backlog);
+        SimulatedConsumer consumer = world.start(0).seenToStart();
+        consumer.speed = firstSpeed;
+        world.input = any -> world.log(0).append(20);
+        Runnable nothingIsLearned =
+                () -> assertThat(world.shop().offsets().learned()).isEmpty();
+        world.run(200, nothingIsLearned);
+        consumer.speed = 30;
+
+        world.run(7 * MINUTE, nothingIsLearned);
+
+        assertThat(status()).isEqualTo(Status.HEALTHY);
+    }
+
+    @Test
+    void a_constant_delay_is_shown_and_stays_normal_after_a_problem() {
+        world.input(5);
+        SimulatedConsumer consumer = delayed(2 * MINUTE);
+        world.run(5 * MINUTE);
+        consumer.speed = 2;
+        world.run(5 * MINUTE);
+        assertThat(kinds()).containsExactly(Kind.FALLING_BEHIND);
+
+        consumer.speed = 100;
+        world.run(3 * MINUTE);
+
+        runQuietly(5 * MINUTE);
+        assertThat(world.shop().offsets().learned()).singleElement().asString().contains("Records of payments");
+    }
+
     @Test
     void a_problem_that_keeps_returning_is_not_reported_each_time() {
         world.input(5);
@@ -260,6 +314,62 @@ class NormalRhythmsTest {
 
         runQuietly(20 * MINUTE);
         assertThat(world.shop().offsets().learned()).containsExactly("It commits about every 5 min.");
+    }
+
+    /** Starts two stream threads, of which the first commits each second. Returns the second, for partition 1. */
+    private SimulatedConsumer besideFrequentCommitter(int commitInterval) {
+        world.input(5);
+        SimulatedConsumer frequent = world.start(0);
+        frequent.join(GroupKind.STREAMS, Duration.ofSeconds(45), Simulation.TOPIC);
+        frequent.commitInterval = 1;
+        runQuietly(MINUTE);
+        SimulatedConsumer other = world.start(1);
+        other.join(GroupKind.STREAMS, Duration.ofSeconds(45), Simulation.TOPIC);
+        other.commitInterval = commitInterval;
+        return other;
+    }
+
+    @Test
+    void an_instance_is_not_held_to_the_commit_interval_of_another() {
+        besideFrequentCommitter(5 * MINUTE);
+
+        runQuietly(4 * MINUTE);
+        assertThat(status()).isEqualTo(Status.UNKNOWN);
+
+        runQuietly(30 * MINUTE);
+    }
+
+    @Test
+    void an_instance_that_hangs_before_its_first_commit_is_found_as_soon_as_any_other() {
+        SimulatedConsumer other = besideFrequentCommitter(5 * MINUTE);
+        world.run(5);
+        other.blocked = true;
+
+        expectLasting(Kind.NO_PROGRESS, 65);
+    }
+
+    @Test
+    void an_instance_that_keeps_fetching_and_never_commits_is_found_in_the_end() {
+        besideFrequentCommitter(0);
+
+        expectLasting(Kind.NO_PROGRESS, 16 * MINUTE);
+    }
+
+    @Test
+    void an_instance_whose_task_may_wait_for_a_missing_partition_gets_no_extra_time() {
+        besideFrequentCommitter(0).join(GroupKind.STREAMS, Duration.ofSeconds(45), Simulation.TOPIC, "refunds");
+        world.proxy.traffic.learnPartitionCount(Simulation.GROUP, "refunds", 1);
+
+        expectLasting(Kind.NO_PROGRESS, 75);
+    }
+
+    @Test
+    void an_instance_is_held_to_its_own_commit_interval() {
+        SimulatedConsumer other = besideFrequentCommitter(5);
+        runQuietly(MINUTE);
+        other.commitInterval = 0;
+
+        expectLasting(Kind.NO_PROGRESS, 75);
     }
 
     @Test
