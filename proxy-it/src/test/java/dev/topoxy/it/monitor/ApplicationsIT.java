@@ -195,7 +195,7 @@ class ApplicationsIT {
                     .untilAsserted(() -> assertThat(shown.exported())
                             .contains("topoxy_application_lag_records{", "topoxy_application_input_records_per_second{")
                             .doesNotContain("StreamThread", "topoxy_application_dropped_records_per_minute{"));
-            assertThat(shown.details().path("noMetrics").asText()).contains("KAFKA-10025");
+            assertThat(shown.details().path("noMetrics").asText()).contains("#metrics-of-stream-threads");
             assertThat(shown.details().findValues("dropped")).isEmpty();
             assertThat(Command.named("explain")
                             .orElseThrow()

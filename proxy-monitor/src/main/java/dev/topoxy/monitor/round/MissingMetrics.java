@@ -26,10 +26,8 @@ final class MissingMetrics {
     /** When this fraction of the memory for client metrics is used, there may be no room for another application. */
     private static final double NEARLY_FULL = 0.9;
 
-    private static final String NOT_REQUESTED = "Dropped records, latency and busy threads are unknown."
-            + " Kafka Streams 4.0 and newer can report them, but that can crash a JVM that uses RocksDB (KAFKA-10025)."
-            + " To request them anyway, set " + StoreGauges.OPT_IN + " and restart the application."
-            + " If the brokers collect client metrics, subscribe to them there instead.";
+    private static final String NOT_REQUESTED = "Dropped records, latency and busy threads are unknown by default:"
+            + " see docs/applications.md#metrics-of-stream-threads.";
 
     private MissingMetrics() {}
 

@@ -126,13 +126,13 @@ class ApplicationsTest {
     }
 
     @Test
-    void stream_threads_that_are_not_asked_for_metrics_get_the_risk_and_the_setting_as_the_reason_at_once() {
+    void stream_threads_that_are_not_asked_for_metrics_get_the_default_as_the_reason_at_once() {
         readsStoreGauges = false;
         applications(groups);
         join("a");
 
         assertThat(whyNoMetrics().orElseThrow())
-                .contains("KAFKA-10025", "telemetry.accept.rocksdb.crash.risk: true")
+                .contains("by default", "docs/applications.md#metrics-of-stream-threads")
                 .doesNotContain("enable.metrics.push");
     }
 

@@ -29,13 +29,15 @@ class UrgencyTest {
     }
 
     @Test
-    void lost_data_comes_first_then_delays_of_others_and_then_the_newest_problem() {
+    void lost_data_comes_first_then_failures_then_delays_of_others_and_then_the_newest_problem() {
         List<Urgency> mostUrgentFirst = List.of(
                 of(Problem.Kind.RECORDS_LOST, 1),
                 of(Problem.Kind.STOPPED, 2, "billing", "search"),
                 of(Problem.Kind.NO_PROGRESS, 3, "billing"),
                 of(Problem.Kind.RESTART_LOOP, 5),
                 of(Problem.Kind.STOPPED, 4),
+                of(Problem.Kind.FALLING_BEHIND, 6, "billing", "search", "mail"),
+                of(Problem.Kind.FALLING_BEHIND, 7),
                 Urgency.of(List.of()));
 
         assertThat(mostUrgentFirst).isSorted().doesNotHaveDuplicates();

@@ -6,6 +6,7 @@ import dev.topoxy.monitor.judge.diagnosis.Problem;
 import dev.topoxy.monitor.judge.risk.Risk;
 import dev.topoxy.monitor.model.application.Application;
 import dev.topoxy.monitor.model.application.SiblingGroups;
+import dev.topoxy.monitor.model.offset.PartitionOffsets.Trend;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.EnumSet;
@@ -55,6 +56,9 @@ public final class NormalSectionSnippets {
     public static Optional<String> of(
             String cluster, Application application, Problem problem, Optional<Duration> retention) {
         Problem.Kind kind = problem.kind();
+        if (kind == Problem.Kind.FALLING_BEHIND && mayGrow(application, problem)) {
+            return Optional.empty();
+        }
         Duration lasted = Duration.between(problem.estimatedStart(), application.time());
         Duration waited =
                 Collections.max(List.of(lasted, application.offsets().age().orElse(Duration.ZERO)));
@@ -68,6 +72,14 @@ public final class NormalSectionSnippets {
             setting = limit(kind, NormalSection.MAX_DELAY, waited, retention);
         }
         return setting.flatMap(line -> entry(cluster, application.name(), line));
+    }
+
+    /** A lag that grows exceeds any limit in the end, so a limit would only postpone the alert. */
+    private static boolean mayGrow(Application application, Problem problem) {
+        return problem.topic()
+                .map(topic -> application.figures(topic::equals).offsets().partitions())
+                .map(partitions -> Trend.sum(partitions).map(Trend::grows).orElse(true))
+                .orElse(false);
     }
 
     /** Returns the snippet for a risk, or empty if the application's name cannot be written as a pattern. */

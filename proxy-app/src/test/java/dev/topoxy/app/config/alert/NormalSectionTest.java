@@ -12,14 +12,22 @@ import dev.topoxy.monitor.judge.risk.Risk;
 import dev.topoxy.monitor.model.application.Application;
 import dev.topoxy.monitor.model.expectation.DeclaredLimits;
 import dev.topoxy.monitor.model.expectation.DeclaredLimitsByPattern;
+import dev.topoxy.monitor.model.offset.PartitionOffsets;
+import dev.topoxy.monitor.model.offset.PartitionState;
+import dev.topoxy.monitor.testkit.Offsets;
+import dev.topoxy.monitor.testkit.PartitionBuilder;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
 import java.util.Set;
+import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -145,6 +153,39 @@ class NormalSectionTest {
                     .orElseThrow();
             assertThat(load("main", lines).of("a").ignores(kind)).as("%s", kind).isTrue();
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"10, true", "20, false"})
+    void a_lag_only_gets_lines_if_it_has_stopped_growing(int arrivingPerSecond, boolean getsLines) {
+        PartitionOffsets partition = new PartitionBuilder(new TopicPartition("orders", 0), PartitionState.BEHIND)
+                .trend(Optional.of(new PartitionOffsets.Trend(Duration.ofMinutes(2), arrivingPerSecond, 10)))
+                .build();
+        Application application =
+                Application.builder("a", NOW).offsets(Offsets.group(partition)).build();
+        Problem lag = new Problem(
+                Kind.FALLING_BEHIND,
+                "",
+                "",
+                Optional.empty(),
+                "",
+                Optional.empty(),
+                Optional.empty(),
+                NOW,
+                Optional.empty(),
+                new Problem.Location(
+                        Optional.of("orders"),
+                        OptionalInt.empty(),
+                        OptionalLong.empty(),
+                        Optional.empty(),
+                        Optional.empty()),
+                Optional.empty(),
+                List.of(),
+                List.of());
+
+        assertThat(NormalSectionSnippets.of("main", application, lag, Optional.empty())
+                        .isPresent())
+                .isEqualTo(getsLines);
     }
 
     @ParameterizedTest

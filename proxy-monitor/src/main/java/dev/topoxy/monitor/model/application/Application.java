@@ -309,6 +309,14 @@ public record Application(
         if (figures.offsets().overdue().equals(OptionalLong.of(0))) {
             return OptionalDouble.of(0);
         }
+        if (!figures.isLagReported()) {
+            // The history would still show growth for minutes after the lag has begun to fall.
+            OptionalDouble arriving = figures.offsets().arrivingPerSecond();
+            OptionalDouble consumed = figures.offsets().consumedPerSecond();
+            return arriving.isPresent() && consumed.isPresent()
+                    ? OptionalDouble.of(60 * (arriving.getAsDouble() - consumed.getAsDouble()))
+                    : OptionalDouble.empty();
+        }
         return history()
                 .flatMap(hour ->
                         Optional.ofNullable(series.apply(hour)).map(lags -> new TimeSeries(lags, hour.interval())))

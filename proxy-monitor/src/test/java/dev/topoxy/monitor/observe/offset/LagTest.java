@@ -421,6 +421,20 @@ class LagTest {
     }
 
     @Test
+    void the_trend_of_the_lag_turns_with_the_lag() {
+        SimulatedConsumer consumer = running();
+        consumer.commitInterval = 5;
+        consumer.speed = 1;
+        world.run(300);
+        assertThat(world.shop().lagPerMinute().orElseThrow()).isCloseTo(1_080, within(30.0));
+
+        consumer.speed = 15;
+        world.run(60);
+
+        assertThat(world.shop().lagPerMinute().orElseThrow()).isCloseTo(-600, within(30.0));
+    }
+
+    @Test
     void output_that_is_written_at_each_commit_has_a_steady_rate_until_it_ends() {
         TrackedOffsets group = new TrackedOffsets(10);
         LongFunction<List<ObservedOffsets.Output>> outputs =
