@@ -45,7 +45,7 @@ final class AfterGrowth extends Growth {
     @Override
     List<Hazard> hazards(TopicUser user, InputTasks input) {
         boolean runsAllTasks = input.runningTasks() >= topic.target();
-        int former = formerSize(user, input, runsAllTasks);
+        int former = formerSize(user, input, topic.target());
         List<Hazard> hazards = new ArrayList<>(
                 input.hazards(runsAllTasks ? input.size() : former, topic.target(), AfterGrowth::asSentence));
         List<String> stores = input.state().directStores();
@@ -58,16 +58,17 @@ final class AfterGrowth extends Growth {
     }
 
     /** Unless a proxy has seen the topic grow, the reader's other topics still have the size that fitted it. */
-    private int formerSize(TopicUser user, InputTasks input, boolean runsAllTasks) {
+    static int formerSize(TopicUser user, InputTasks input, int present) {
         if (input.isPattern()) {
             return input.size();
         }
-        int fitting =
-                runsAllTasks ? topic.target() : input.relatedSizes().findFirst().orElse(topic.target());
-        return user.reading().formerPartitions().orElse(Math.min(fitting, topic.target()));
+        int fitting = input.runningTasks() >= present
+                ? present
+                : input.relatedSizes().findFirst().orElse(present);
+        return user.reading().formerPartitions().orElse(Math.min(fitting, present));
     }
 
-    private static String asSentence(Obstacle obstacle) {
+    static String asSentence(Obstacle obstacle) {
         return (obstacle.isRefusal() ? "It cannot run: " : "It stalls: ") + obstacle.describe() + ".";
     }
 

@@ -5,6 +5,7 @@ import static dev.topoxy.monitor.judge.impact.Impact.Outcome.UNKNOWN;
 import static dev.topoxy.monitor.judge.impact.Impact.Outcome.WRONG_RESULTS;
 
 import dev.topoxy.filters.support.HumanReadable;
+import dev.topoxy.filters.topology.layout.Obstacle;
 import dev.topoxy.monitor.judge.impact.Condition.Name;
 import dev.topoxy.monitor.judge.impact.InputTasks.Hazard;
 import dev.topoxy.monitor.judge.impact.Requirement.Status;
@@ -58,13 +59,27 @@ final class BeforeGrowth extends Growth {
     @Override
     List<Hazard> hazards(TopicUser user, InputTasks input) {
         List<Hazard> hazards = new ArrayList<>(
-                input.hazards(input.size(), topic.target(), obstacle -> "It would " + obstacle.describeWithEffect()));
+                input.hazards(input.size(), topic.target(), obstacle -> asSentences(user, input, obstacle)));
         List<String> stores = input.state().directStores();
         if (!stores.isEmpty()) {
             String reason = "Keys move to other tasks, away from their state in " + HumanReadable.names(stores) + ".";
             hazards.add(new Hazard(WRONG_RESULTS.because(reason), Optional.empty()));
         }
         return hazards;
+    }
+
+    /** An application that an earlier growth has stopped is not told that it would stop. */
+    private String asSentences(TopicUser user, InputTasks input, Obstacle afterwards) {
+        int former = AfterGrowth.formerSize(user, input, input.size());
+        if (former >= input.size() || input.runningTasks() >= input.size()) {
+            return "It would " + afterwards.describeWithEffect();
+        }
+        return input.hazards(former, input.size(), AfterGrowth::asSentence).stream()
+                .filter(now -> now.impact().outcome() == STOPS)
+                .findFirst()
+                .map(now -> now.impact().reason() + " With " + topic.target() + " partitions, " + afterwards.describe()
+                        + ".")
+                .orElse("It would " + afterwards.describeWithEffect());
     }
 
     @Override

@@ -297,4 +297,18 @@ class BuiltTopologiesTest extends AbstractGrowthTest {
     private Outcome outcome(Consumer<StreamsBuilder> logic) {
         return impact(logic).outcome();
     }
+
+    @Test
+    void an_application_that_an_earlier_growth_has_stopped_is_not_told_that_it_would_stop() {
+        Consumer<StreamsBuilder> counts = builder -> in(builder).groupByKey().count();
+        assertThat(impact(counts).reason()).startsWith("It would stop");
+
+        sizes.put("in", 6);
+        runningTasks = 0;
+
+        assertThat(impact(counts).reason())
+                .startsWith("It cannot run")
+                .contains("has 4 partitions and needs 6", "needs 8")
+                .doesNotContain("would stop");
+    }
 }
