@@ -29,9 +29,13 @@ class RefusedConsumersTest {
     }
 
     private void join(RelayedConnection client, String member, Errors error) {
+        join(client, "shop", member, error);
+    }
+
+    private void join(RelayedConnection client, String group, String member, Errors error) {
         client.pass(
                 new JoinGroupRequestData()
-                        .setGroupId("shop")
+                        .setGroupId(group)
                         .setProtocolType("consumer")
                         .setSessionTimeoutMs(45_000),
                 new JoinGroupResponseData()
@@ -72,5 +76,15 @@ class RefusedConsumersTest {
 
         join(listener, "plain-again", Errors.NONE);
         assertThat(rejected()).isEmpty();
+    }
+
+    @Test
+    void it_stays_listed_while_a_consumer_with_its_client_id_is_a_member_of_another_group() {
+        join(streams, "streams", Errors.NONE);
+        join(listener, "", Errors.INCONSISTENT_GROUP_PROTOCOL);
+
+        join(connect("listener"), "reports", "namesake", Errors.NONE);
+
+        assertThat(rejected()).containsExactly("listener");
     }
 }

@@ -14,12 +14,14 @@ import dev.topoxy.testkit.incident.Scene;
 import dev.topoxy.testkit.incident.Setup;
 import dev.topoxy.testkit.process.Workspace;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.acl.AccessControlEntry;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclOperation;
@@ -76,6 +78,48 @@ class AttributionIT {
             assertThat(titles(proxy)).first().isEqualTo("User alice may not write to output topic " + shop.output);
             assertThat(titles(proxy)).noneMatch(title -> title.contains("bob") || title.contains("log in"));
         }
+    }
+
+    @Test
+    void a_consumer_that_an_application_s_group_refuses_is_listed_although_its_client_id_is_a_member_elsewhere()
+            throws Exception {
+        try (IncidentStage stage = new IncidentStage(CLUSTER, Map.of(), Workspace.target("attribution-refused"));
+                Scene classic = new Scene(stage, "orders", Setup.CLASSIC);
+                Scene streams = new Scene(stage, "billing", Setup.STREAMS);
+                Scene reports = new Scene(stage, "reports", Setup.CLASSIC)) {
+            ProxyApi proxy = stage.proxies(classic.setup.route()).get(0).api();
+            List<String> refused = new ArrayList<>();
+            for (Scene application : List.of(classic, streams)) {
+                application.start(application.copying());
+                application.awaitRunning();
+                for (String protocol : List.of("classic", "consumer")) {
+                    String clientId = protocol + "-listener-of-" + application.name;
+                    refused.add(clientId);
+                    try (var consumer = listener(application, clientId, protocol)) {
+                        assertThatThrownBy(() -> consumer.poll(Scene.PATIENCE)).isInstanceOf(KafkaException.class);
+                    }
+                    try (var namesake = listener(reports, clientId, "consumer")) {
+                        await().atMost(Scene.PATIENCE).pollInSameThread().until(() -> {
+                            namesake.poll(Duration.ofMillis(100));
+                            return proxy.details(reports.name).toString().contains(clientId);
+                        });
+                    }
+                }
+            }
+
+            await().atMost(Scene.PATIENCE)
+                    .untilAsserted(() -> assertThat(
+                                    proxy.applications().path("rejectedClients").findValuesAsText("clientId"))
+                            .containsAll(refused));
+        }
+    }
+
+    private static KafkaConsumer<String, String> listener(Scene scene, String clientId, String protocol) {
+        Properties settings = scene.clientSettings();
+        settings.putAll(Map.of("client.id", clientId, "group.id", scene.name, "group.protocol", protocol));
+        var consumer = new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer());
+        consumer.subscribe(List.of(scene.input));
+        return consumer;
     }
 
     private static List<String> titles(ProxyApi proxy) {

@@ -283,8 +283,8 @@ class AfterTopicChangesIT {
                         "consumer.session.timeout.ms",
                         "10000",
                         // The main consumer of the streams protocol must not learn of new partitions before it dies.
-                        (protocol.equals("classic") ? "main" : "global") + ".consumer.metadata.max.age.ms",
-                        "5000")));
+                        "main.consumer.metadata.max.age.ms",
+                        protocol.equals("classic") ? "5000" : "300000")));
         started.add(app);
         return app;
     }

@@ -6,6 +6,7 @@ import dev.topoxy.filters.testkit.TestConnection;
 import dev.topoxy.monitor.observe.query.TopicQueries;
 import dev.topoxy.monitor.recording.Truth;
 import dev.topoxy.monitor.testkit.FakeQueries;
+import java.lang.reflect.Proxy;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.HashMap;
@@ -184,6 +185,26 @@ final class RecordedBrokers implements FakeQueries {
                                 ? all
                                 : Map.<TopicPartition, OffsetAndMetadata>of())
                         .map(all -> select(all, partitions.getOrDefault(group, Set.of()))));
+    }
+
+    /** Of the queries about topics, a recording only has answers to that for the numbers of partitions. */
+    @Override
+    @SuppressWarnings("unchecked")
+    public TopicQueries topics() {
+        TopicQueries unanswered = FakeQueries.super.topics();
+        return (TopicQueries) Proxy.newProxyInstance(
+                getClass().getClassLoader(),
+                new Class<?>[] {TopicQueries.class},
+                (proxy, method, arguments) -> method.getName().equals("partitionCounts")
+                        ? partitionCounts((Set<String>) arguments[0])
+                        : method.invoke(unanswered, arguments));
+    }
+
+    private Answers<String, Integer> partitionCounts(Set<String> topics) {
+        return ask(
+                topics,
+                Errors.TOPIC_AUTHORIZATION_FAILED,
+                topic -> Optional.ofNullable(truth().topics().get(topic)).map(Truth.Topic::partitions));
     }
 
     private boolean isShareGroup() {

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Clients of other libraries that never become members. Some of them only ask once. */
+/** Clients that never become members. Some of them only ask once. */
 @Tag("long")
 class RecordedRejectionsTest {
 
@@ -21,6 +21,7 @@ class RecordedRejectionsTest {
         "typo-rdkafka, rdkafka, Topic ni.typo-rdkafka does not exist",
         "typo-second-topic, rdkafka, Topic ni.typo-second-topic does not exist",
         "typo-kafkajs, kafkajs, Topic ni.typo-kafkajs does not exist",
+        "endpoint-missing-input, endpoint-missing-input-.*, Input topic returns.endpoint-missing-input does not exist",
         "js-to-rdkafka, rdkafka, Group js-to-rdkafka is in use with another protocol",
         "python-session, kafka-python-2.0.2, The brokers reject the session timeout",
         "rdkafka-group-denied, rdkafka, User alice may not use group rdkafka-group-denied",
@@ -38,7 +39,7 @@ class RecordedRejectionsTest {
         assertThat(lists)
                 .isNotEmpty()
                 .allSatisfy(list -> assertThat(list).singleElement().satisfies(client -> {
-                    assertThat(client.clientId()).isEqualTo(clientId);
+                    assertThat(client.clientId()).matches(clientId);
                     assertThat(ErrorText.of(client).title()).isEqualTo(title);
                 }));
     }

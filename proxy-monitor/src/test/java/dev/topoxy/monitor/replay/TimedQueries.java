@@ -2,6 +2,7 @@ package dev.topoxy.monitor.replay;
 
 import dev.topoxy.monitor.observe.query.BrokerQueries;
 import dev.topoxy.monitor.observe.query.ResponseTimes;
+import dev.topoxy.monitor.observe.query.TopicQueries;
 import dev.topoxy.monitor.testkit.FakeQueries;
 import dev.topoxy.monitor.testkit.WaitingQueries;
 import java.time.Duration;
@@ -37,6 +38,11 @@ record TimedQueries(
     @Override
     public BrokerQueries within(Duration limit) {
         return new TimedQueries(recorded, neighbour, tasks, responseTimes, limit);
+    }
+
+    @Override
+    public TopicQueries topics() {
+        return recorded.topics();
     }
 
     private <K, V> Answers<K, V> respond(Answers<K, V> ofRecording, Function<K, V> ofNeighbour) {

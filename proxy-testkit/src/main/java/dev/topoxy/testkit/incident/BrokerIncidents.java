@@ -33,6 +33,9 @@ final class BrokerIncidents {
             Incident.of("more-partitions-b", CLASSIC, BrokerIncidents::inputGetsMorePartitions),
             Incident.of("missing-input-a", STREAMS, BrokerIncidents::inputIsMissing),
             Incident.of("missing-input-b", CLASSIC.exactlyOnce().times(3).sidecars(), BrokerIncidents::inputIsMissing),
+            Incident.of("endpoint-more-partitions", STREAMS, withEndpoint(BrokerIncidents::inputGrowsUnseen)),
+            Incident.of("endpoint-deleted-input", STREAMS, withEndpoint(BrokerIncidents::inputIsDeleted)),
+            Incident.of("endpoint-missing-input", STREAMS, withEndpoint(BrokerIncidents::inputNeverExisted)),
             Incident.of("missing-output", CLASSIC, BrokerIncidents::outputIsMissing),
             Incident.of("create-denied-a", STREAMS.secured(), BrokerIncidents::mayNotCreateTopics),
             Incident.of("create-denied-b", CLASSIC.secured(), BrokerIncidents::mayNotCreateTopics),
@@ -58,6 +61,38 @@ final class BrokerIncidents {
         scene.expectRecovery();
     }
 
+    /** The broker then returns UNKNOWN_SERVER_ERROR instead of a status that names the topic (KAFKA-21486). */
+    private static Incident.Script withEndpoint(Incident.Script script) {
+        return scene -> {
+            scene.settings.put("application.server", "pod-0:8080");
+            script.play(scene);
+        };
+    }
+
+    /** The instance dies before its consumer has asked for the new partitions. */
+    private static void inputGrowsUnseen(Scene scene) throws Exception {
+        runAndGrowInput(scene);
+        scene.watch.expectLasting("partition_mismatch", scene.input, "from 2 to 4");
+    }
+
+    /** The instance never becomes a member, so it is only listed as a rejected client. */
+    private static void inputNeverExisted(Scene scene) {
+        String missing = "returns." + scene.name;
+        scene.feed(4);
+        scene.start(scene.copying().andThen(builder -> builder.stream(missing).to(scene.output)));
+        scene.watch.pass(Duration.ofSeconds(150));
+        scene.watch.tolerateAlarms();
+    }
+
+    private static void inputIsDeleted(Scene scene) throws Exception {
+        String deleted = "returns." + scene.name;
+        scene.createTopic(deleted, 2, Map.of());
+        scene.run(scene.copying().andThen(builder -> builder.stream(deleted).to(scene.output)));
+        scene.watch.evidence();
+        scene.stage.admin.deleteTopics(List.of(deleted)).all().get();
+        scene.watch.expect("topic_missing", deleted);
+    }
+
     private static void outputIsMissing(Scene scene) throws Exception {
         String missing = "invoices." + scene.name;
         scene.feed(4);
@@ -72,6 +107,11 @@ final class BrokerIncidents {
     }
 
     private static void inputGetsMorePartitions(Scene scene) throws Exception {
+        runAndGrowInput(scene);
+        scene.watch.expectLasting("partition_mismatch", scene.changelog, "2", "4");
+    }
+
+    private static void runAndGrowInput(Scene scene) throws Exception {
         scene.settings.put("metadata.max.age.ms", 5_000);
         scene.run(scene.aggregating());
         scene.watch.evidence();
@@ -80,7 +120,6 @@ final class BrokerIncidents {
                 .createPartitions(Map.of(scene.input, NewPartitions.increaseTo(4)))
                 .all()
                 .get();
-        scene.watch.expectLasting("partition_mismatch", scene.changelog, "2", "4");
     }
 
     private static void recordIsTooLarge(Scene scene) throws Exception {

@@ -4,9 +4,9 @@ import dev.topoxy.filters.support.HumanReadable;
 import dev.topoxy.monitor.judge.diagnosis.Problem.Kind;
 import dev.topoxy.monitor.model.application.Application;
 import dev.topoxy.monitor.model.expectation.DiagnosisTimeouts;
-import dev.topoxy.monitor.observe.traffic.ClientRole;
 import dev.topoxy.monitor.observe.traffic.Failure;
 import dev.topoxy.monitor.observe.traffic.TopicUse;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;
@@ -24,6 +24,9 @@ record AssignmentStatusDiagnosis(Application application, Failure status) {
     private static final Pattern UNAUTHORIZED = Pattern.compile("Unauthorized to CREATE on topics (.+?)\\.?$");
     private static final Pattern COUNTS =
             Pattern.compile("topic (\\S+) has different number of partitions: expected (\\d{1,9}), found (\\d{1,9})");
+
+    private static final FindingText MISSING_INPUT = FindingText.of("No task runs while an input is missing.")
+            .nextStep("Create it or correct its name, and restart the application if it has stopped.");
 
     /**
      * Returns the problem for a failure of the operation {@code ASSIGNMENT}, or empty if the failure is not a problem.
@@ -70,20 +73,34 @@ record AssignmentStatusDiagnosis(Application application, Failure status) {
         }
         Matcher named = MISSING.matcher(status.message());
         List<String> topics = named.find() ? List.of(named.group(1).split(", ")) : unknownInputs();
-        FindingText text = FindingText.of("No task runs while an input is missing.")
-                .nextStep("Create it or correct its name, and restart the application if it has stopped.");
         if (topics.isEmpty()) {
             return Optional.of(problem(
                     Kind.TOPIC_MISSING,
                     "An input topic does not exist",
-                    text.evidence(ErrorText.quoted(status.message()))));
+                    MISSING_INPUT.evidence(ErrorText.quoted(status.message()))));
         }
+        return Optional.of(missing(topics, status.first()));
+    }
+
+    /** Returns the problem of the inputs that the brokers have reported as unknown, if there are any. */
+    static Optional<Problem> ofUnknownInputs(Application application, Instant since) {
+        List<String> topics = external(application, reportedUnknown(application));
+        return topics.isEmpty() ? Optional.empty() : Optional.of(missing(topics, since));
+    }
+
+    private static Problem missing(List<String> topics, Instant since) {
         String title = topics.size() == 1
                 ? "Input topic " + topics.get(0) + " does not exist"
                 : "Input topics " + HumanReadable.names(topics) + " do not exist";
+        return Problem.of(Kind.TOPIC_MISSING, topics.get(0), title, MISSING_INPUT, since)
+                .inTopic(topics.get(0));
+    }
 
-        return Optional.of(Problem.of(Kind.TOPIC_MISSING, topics.get(0), title, text, status.first())
-                .inTopic(topics.get(0)));
+    private static List<String> reportedUnknown(Application application) {
+        return application.errors().failures().stream()
+                .filter(failure -> failure.lacksInput() && ErrorState.of(application, failure) != ErrorState.OVER)
+                .map(Failure::topic)
+                .toList();
     }
 
     /**
@@ -91,20 +108,18 @@ record AssignmentStatusDiagnosis(Application application, Failure status) {
      * subscribed topics whose metadata the brokers have never returned.
      */
     private List<String> unknownInputs() {
-        List<String> unknown = application.errors().failures().stream()
-                .filter(failure -> failure.error().equals("UNKNOWN_TOPIC_OR_PARTITION")
-                        && failure.source().role() == ClientRole.CONSUMER
-                        && !failure.succeededSince()
-                        && ErrorState.of(application, failure) != ErrorState.OVER)
-                .map(Failure::topic)
-                .toList();
+        List<String> unknown = reportedUnknown(application);
         TopicUse use = application.topicUse();
         List<String> candidates = unknown.isEmpty() && !use.sizes().isEmpty()
                 ? use.topics(TopicUse.Kind.SUBSCRIBED).stream()
                         .filter(topic -> use.size(topic).isEmpty())
                         .toList()
                 : unknown;
-        return candidates.stream()
+        return external(application, candidates);
+    }
+
+    private static List<String> external(Application application, List<String> topics) {
+        return topics.stream()
                 .filter(topic -> !application.isInternal(topic))
                 .distinct()
                 .sorted()

@@ -53,6 +53,16 @@ public final class ErrorCatalog {
 
     private static final Map<String, Entry> ENTRIES = new HashMap<>();
 
+    private static final Entry HIDDEN_STATUS = new Entry(
+            Pattern.FATAL,
+            DiagnosisTimeouts.ATTEMPT,
+            Problem.Kind.INSTANCE_FAILED,
+            "A stream thread has died of an unexplained error from the coordinator",
+            "Check that all inputs exist, and that none has got more partitions. With the streams protocol and"
+                    + " `application.server`, brokers return this error for both (KAFKA-21486). Otherwise look for the"
+                    + " exception in the brokers' logs.",
+            Optional.empty());
+
     static {
         access();
         records();
@@ -74,6 +84,9 @@ public final class ErrorCatalog {
 
     /** Returns the entry for a failure. Both errors that brokers have for a changed topology get the same one. */
     static Optional<Entry> find(Failure failure) {
+        if (failure.mayHideStatus()) {
+            return Optional.of(HIDDEN_STATUS);
+        }
         return find(
                 TopologyMismatch.isReportedBy(failure.error(), failure.message())
                         ? "STREAMS_INVALID_TOPOLOGY_EPOCH"

@@ -121,6 +121,9 @@ record ErrorDiagnosis(Application application, GroupErrors errors) {
         String instance = application.instances().nameOf(failure.source().instance());
         Optional<Problem> problem = ErrorCatalog.find(failure)
                 .map(entry -> new ErrorText(application.name(), failure).problem(entry.kind(), instance));
+        if (failure.mayHideStatus()) {
+            return problem.map(unexplained -> HiddenStatusDiagnosis.of(application, failure, unexplained));
+        }
         return failure.error().equals("UNRELEASED_INSTANCE_ID") && !isHeldByLivingMember(failure)
                 ? heldByEarlierSession(failure, instance)
                 : problem;

@@ -37,6 +37,9 @@ public enum ErrorState {
         if (failure.operation() == Operation.ASSIGNMENT) {
             return AssignmentStatusDiagnosis.of(application, failure).isPresent() ? HARMFUL : HARMLESS;
         }
+        if (failure.mayHideStatus() && failure.count() >= REPETITIONS) {
+            return HARMFUL;
+        }
         return ErrorCatalog.find(failure)
                 .filter(entry -> !isExpected(application, failure, entry))
                 .map(entry -> switch (entry.pattern()) {

@@ -156,6 +156,28 @@ final class PartitionCountDiagnosis {
                 .orElse(Advice.ASK_FOR_STEPS)));
     }
 
+    /** Returns the problem of an input that has grown since the last assignment, for a group that gets no further one. */
+    static Optional<Problem> ofGrownInput(Application application, Instant since) {
+        return resizedInputs(application)
+                .filter(input -> input.whenAssigned().orElseThrow() < input.partitions())
+                .findFirst()
+                .map(input -> Problem.of(
+                                Problem.Kind.PARTITION_MISMATCH,
+                                input.topic(),
+                                "The tasks cannot be assigned since " + input.topic() + " has grown",
+                                grown(input).caution(Caution.GROWN_INPUT),
+                                since)
+                        .inTopic(input.topic())
+                        .withCommand(ShellCommand.DESCRIBE_TOPIC, input.topic()));
+    }
+
+    private static FindingText grown(Size input) {
+        return FindingText.of(
+                        input.topic() + " has gone from " + input.whenAssigned().orElse(0) + " to " + input.partitions()
+                                + " partitions, so keys have moved to other tasks.")
+                .nextStep("Stop the application, and " + Advice.askForSteps(input.topic(), input.partitions()) + ".");
+    }
+
     /** Returns the inputs whose number of partitions was seen to change after the last assignment. */
     private static Stream<Size> resizedInputs(Application application) {
         Set<String> inputs = application.topicUse().inputs();
@@ -216,10 +238,7 @@ final class PartitionCountDiagnosis {
         return resizedInputs(application)
                 .filter(input -> input.whenAssigned().orElse(0) == partitions)
                 .findFirst()
-                .map(input -> FindingText.of(input.topic() + " has gone from " + partitions + " to "
-                                + input.partitions() + " partitions, so keys have moved to other tasks.")
-                        .nextStep("Stop the application, and " + Advice.askForSteps(input.topic(), input.partitions())
-                                + "."))
+                .map(PartitionCountDiagnosis::grown)
                 .orElseGet(() -> afterUnseenChange(suspectedInputs(application, needed), needed))
                 .caution(Caution.GROWN_INPUT);
     }

@@ -7,6 +7,9 @@ import dev.topoxy.monitor.observe.group.Membership;
 import dev.topoxy.monitor.observe.offset.ObservedOffsets;
 import dev.topoxy.monitor.observe.offset.ObservedPartition;
 import dev.topoxy.monitor.observe.offset.OffsetQuestions;
+import dev.topoxy.monitor.observe.offset.PartitionScoped;
+import dev.topoxy.monitor.observe.traffic.Failure;
+import dev.topoxy.monitor.observe.traffic.TopicUse;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
@@ -20,7 +23,7 @@ import org.apache.kafka.common.TopicPartition;
 
 /**
  * Decides which offsets of a group this proxy must query from the brokers, because the traffic has not shown them
- * recently. While the group's members fetch and commit through proxies, no query is needed.
+ * recently. While the group's members fetch and commit through proxies, no query for offsets is needed.
  */
 record OffsetsToQuery(GroupSituation group, CommitRhythm rhythm, OffsetSources sources) {
     /**
@@ -62,8 +65,37 @@ record OffsetsToQuery(GroupSituation group, CommitRhythm rhythm, OffsetSources s
                                         || !each.freshness().isKnown())),
                 transactions,
                 !own.isEmpty() && needsMembers(),
+                asksForWholeGroup(all) ? sizesInDoubt() : Map.of(),
                 group.facts().readsCommitted(),
                 group.isShareGroup());
+    }
+
+    /** One proxy is enough for a question that concerns no partition: the proxy that queries the first partition. */
+    private boolean asksForWholeGroup(List<PartitionFigures> all) {
+        return all.stream()
+                .map(each -> each.partition().facts())
+                .min(PartitionScoped.BY_NAME)
+                .filter(first -> sources.asksFor(first.name()))
+                .isPresent();
+    }
+
+    /**
+     * Returns the topics whose growth harms the group, but does not show in its traffic, with their known numbers of
+     * partitions. Once the group has no members, {@link #needsMembers} covers its inputs.
+     */
+    private Map<String, Integer> sizesInDoubt() {
+        if (!group.hasMembers()) {
+            return Map.of();
+        }
+        TopicUse use = group.application().topicUse();
+        Set<String> topics = use.topics(TopicUse.Kind.READ_GLOBALLY);
+        if (group.application().errors().failures().stream().anyMatch(Failure::mayHideStatus)) {
+            topics.addAll(use.inputs());
+        }
+        return topics.stream()
+                .collect(Collectors.toMap(
+                        topic -> topic,
+                        topic -> use.size(topic).map(TopicUse.Size::partitions).orElse(0)));
     }
 
     private static Set<TopicPartition> names(List<PartitionFigures> partitions, Predicate<PartitionFigures> condition) {

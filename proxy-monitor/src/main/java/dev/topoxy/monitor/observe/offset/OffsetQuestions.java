@@ -15,6 +15,7 @@ import org.apache.kafka.common.TopicPartition;
  *     offset has not moved, because only then can unread records be deleted.
  * @param transactions the first offsets of open transactions whose producers are unknown
  * @param members whether to ask if the group has members, and if its topics have grown. No member is known.
+ * @param sizes the topics that may have grown unseen, with their known number of partitions, or 0
  * @param readsCommitted whether to ask for the last stable offsets together with the end offsets
  * @param isShareGroup whether the group is a share group, whose offsets are read with different requests
  */
@@ -25,6 +26,7 @@ public record OffsetQuestions(
         Set<TopicPartition> starts,
         Map<TopicPartition, Long> transactions,
         boolean members,
+        Map<String, Integer> sizes,
         boolean readsCommitted,
         boolean isShareGroup) {
 
@@ -33,11 +35,13 @@ public record OffsetQuestions(
         ends = Set.copyOf(ends);
         starts = Set.copyOf(starts);
         transactions = Map.copyOf(transactions);
+        sizes = Map.copyOf(sizes);
     }
 
     /** Returns the number of partitions in the largest request, or 0 if there is nothing to ask. */
     int size() {
-        return IntStream.of(allCommits || members ? 1 : 0, commits.size(), ends.size(), transactions.size())
+        return IntStream.of(
+                        allCommits || members ? 1 : 0, commits.size(), ends.size(), transactions.size(), sizes.size())
                 .max()
                 .orElseThrow();
     }
@@ -51,6 +55,14 @@ public record OffsetQuestions(
                 .filter(each -> ofGroup && history.mayAsk(each.topic(), now))
                 .collect(Collectors.toSet());
         return new OffsetQuestions(
-                all, some, allowedEnds, starts, transactions, ofGroup && members, readsCommitted, isShareGroup);
+                all,
+                some,
+                allowedEnds,
+                starts,
+                transactions,
+                ofGroup && members,
+                history.mayAskForSizes(now) ? sizes : Map.of(),
+                readsCommitted,
+                isShareGroup);
     }
 }

@@ -18,6 +18,9 @@ final class QueryHistory {
 
     private static final long AFTER_ERROR_MS = 15_000;
 
+    /** The time between two queries for the numbers of partitions. */
+    private static final long BETWEEN_SIZES_MS = 20_000;
+
     /** The key that is used instead of a topic name for queries about the group itself. No topic has this name. */
     static final String GROUP = "";
 
@@ -31,6 +34,7 @@ final class QueryHistory {
     private boolean listed;
     private boolean hadMembers;
     private long membersKnownAt = ClockReading.NEVER;
+    private long sizesDueAt = Long.MIN_VALUE;
 
     long askedAt() {
         return askedAt;
@@ -73,6 +77,15 @@ final class QueryHistory {
     boolean mayAsk(String topic, long now) {
         Refusal last = refusals.get(topic);
         return last == null || now >= last.retryAt;
+    }
+
+    boolean mayAskForSizes(long now) {
+        return now >= sizesDueAt;
+    }
+
+    /** Records a query for the numbers of partitions. Its failure leaves the lag known, so it is no {@link #refusal}. */
+    void askedForSizes(boolean wasDenied, long now) {
+        sizesDueAt = now + (wasDenied ? AFTER_DENIAL_MS : BETWEEN_SIZES_MS);
     }
 
     /** Returns whether a query has just failed, or the pause after it is still running. */

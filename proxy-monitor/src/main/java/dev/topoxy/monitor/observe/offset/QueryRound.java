@@ -18,7 +18,6 @@ import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import java.util.function.Function;
-import java.util.stream.Collectors;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.AuthorizationException;
@@ -277,19 +276,28 @@ final class QueryRound {
     }
 
     private void askForNewPartitions() {
-        Map<String, Set<TopicPartition>> ofStopped = new HashMap<>();
+        Map<String, Map<String, Integer>> known = new HashMap<>();
         groups.forEach((id, questions) -> {
+            Map<String, Integer> sizes = new HashMap<>(questions.sizes());
             if (questions.members()) {
-                ofStopped.put(
-                        id,
-                        questions.ends().stream()
-                                .filter(each -> !vanished.contains(each.topic()))
-                                .collect(Collectors.toSet()));
+                sizes.putAll(PartitionCountQuery.count(questions.ends()));
+            }
+            sizes.keySet().removeAll(vanished);
+            if (!sizes.isEmpty()) {
+                known.put(id, sizes);
             }
         });
-        if (!ofStopped.isEmpty() && brokers.budget().allows(QueryBudget.Priority.PROXIED)) {
-            partitionCounts.ask(brokers.forBackground(), ofStopped);
+        if (known.isEmpty() || !brokers.budget().allows(QueryBudget.Priority.PROXIED)) {
+            return;
         }
+        Map<String, Throwable> errors = partitionCounts.ask(brokers.forBackground(), known);
+        record((group, questions) -> {
+            if (!questions.sizes().isEmpty()) {
+                boolean wasDenied = questions.sizes().keySet().stream()
+                        .anyMatch(topic -> errors.get(topic) instanceof AuthorizationException);
+                group.queries().askedForSizes(wasDenied, tracker.millis());
+            }
+        });
     }
 
     private void fail(TrackedOffsets group, String topic, Throwable error) {

@@ -165,10 +165,12 @@ public final class StoppedGroups {
         });
         commits.keySet().retainAll(stopped.keySet());
         Map<String, List<Arrival>> chosen = choose(brokers, stopped, commits);
-        Map<String, Set<TopicPartition>> committed = new HashMap<>();
+        Map<String, Map<String, Integer>> committed = new HashMap<>();
         chosen.keySet()
-                .forEach(id ->
-                        committed.put(id, commits.getOrDefault(id, Map.of()).keySet()));
+                .forEach(id -> committed.put(
+                        id,
+                        PartitionCountQuery.count(
+                                commits.getOrDefault(id, Map.of()).keySet())));
         partitionCounts.ask(brokers, committed);
         chosen.forEach((id, waiting) -> follow(
                 id, Objects.requireNonNull(stopped.get(id)), commits.getOrDefault(id, Map.of()), waiting, askedAt));

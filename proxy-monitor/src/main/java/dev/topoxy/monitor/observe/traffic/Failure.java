@@ -3,6 +3,7 @@ package dev.topoxy.monitor.observe.traffic;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.OptionalInt;
+import org.apache.kafka.common.protocol.Errors;
 
 /**
  * An error that brokers have returned to a client for one operation, once or repeatedly, such as
@@ -105,6 +106,25 @@ public record Failure(
                 && source.role == ClientRole.OTHER
                 && target.partition.isEmpty()
                 && ErrorCategories.NO_TOPIC.contains(error);
+    }
+
+    /**
+     * Returns whether the coordinator has failed a stream thread with an internal error, and no member has got in since.
+     * For a group with the streams protocol and {@code application.server}, brokers return that error instead of the
+     * status that an input is missing or has the wrong number of partitions (KAFKA-21486). The thread dies of it.
+     */
+    public boolean mayHideStatus() {
+        return operation() == Operation.JOIN
+                && source.role == ClientRole.CONSUMER
+                && error.equals(Errors.UNKNOWN_SERVER_ERROR.name())
+                && !succeededSince;
+    }
+
+    /** Returns whether a broker has told a stream thread that an input does not exist, and has not returned it since. */
+    public boolean lacksInput() {
+        return error.equals(Errors.UNKNOWN_TOPIC_OR_PARTITION.name())
+                && source.role == ClientRole.CONSUMER
+                && !succeededSince;
     }
 
     /** Returns whether both are the same error for the same operation, topic and user. */

@@ -125,8 +125,9 @@ public final class TopicNames {
 
     /** Records a number of partitions that came without the topic's id, unless the topic is known to have as many. */
     void learnAtLeast(String name, int partitions) {
-        if (topic(name).filter(known -> known.partitions >= partitions).isEmpty()) {
-            learn(Uuid.ZERO_UUID, name, partitions);
+        Optional<Topic> known = topic(name);
+        if (known.filter(topic -> topic.partitions >= partitions).isEmpty()) {
+            learn(known.map(Topic::id).orElse(Uuid.ZERO_UUID), name, partitions);
         }
     }
 

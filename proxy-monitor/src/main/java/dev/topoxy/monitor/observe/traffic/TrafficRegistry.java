@@ -2,6 +2,7 @@ package dev.topoxy.monitor.observe.traffic;
 
 import dev.topoxy.core.limit.BoundedMap;
 import dev.topoxy.core.limit.HeapShare;
+import dev.topoxy.filters.topology.InternalTopics;
 import dev.topoxy.monitor.limit.MonitorHeapParts;
 import dev.topoxy.monitor.observe.group.RetentionPeriods;
 import dev.topoxy.monitor.observe.traffic.ClientAttribution.Match;
@@ -178,7 +179,7 @@ final class TrafficRegistry {
     }
 
     /** Moves the recent errors and topics of a client that has just become a member to the client's application. */
-    void adopt(ClientName client, Failure.Source member, TopicNames names, Instant now) {
+    void adopt(String groupId, ClientName client, Failure.Source member, TopicNames names, Instant now) {
         ClientAttribution.Key key = ClientAttribution.Key.of(Match.SAME_PROCESS, client, member);
 
         GroupTraffic unknownClient = unknownClients.take(key).orElse(null);
@@ -190,7 +191,8 @@ final class TrafficRegistry {
                     && !failure.operation().precedesMembership()
                     && failure.last().isAfter(now.minus(BEFORE_JOIN))) {
                 failed(client, failure, ownerOf(client, failure).or(() -> victimOf(key, failure, now)));
-            } else if (failure.withholdsTopic() && failure.last().isAfter(now.minus(UNKNOWN_CLIENT_EXPIRY))) {
+            } else if ((failure.withholdsTopic() || isOfOtherGroup(failure, groupId))
+                    && failure.last().isAfter(now.minus(UNKNOWN_CLIENT_EXPIRY))) {
                 unknownClient(key).failed(failure);
             }
         }
@@ -203,12 +205,20 @@ final class TrafficRegistry {
                         use -> group.used(use.topic(), use.kind(), use.last().toEpochMilli())));
     }
 
+    /** Unrelated consumers can have the same client id, so a member of one group says nothing about another group. */
+    private static boolean isOfOtherGroup(Failure failure, String groupId) {
+        return failure.operation().namesGroup()
+                && failure.operation().precedesMembership()
+                && !failure.target().id().equals(groupId);
+    }
+
     /** Returns whether a later process of the same application has become a member since. */
     private boolean hasGotIn(ClientName client, Failure failure) {
         // If a broker refuses to describe a topic, the same process may still join, because librdkafka leaves that
         // topic out of its subscription. So in that case, only a much later join counts.
         Instant after = failure.last().plus(failure.withholdsTopic() ? BEFORE_JOIN : Duration.ZERO);
         return attribution.groups(ClientAttribution.Key.of(Match.SAME_HOST, client, failure.source())).stream()
+                .filter(groupId -> !isOfOtherGroup(failure, groupId))
                 .map(groups::get)
                 .anyMatch(group -> group != null && group.hasJoinedAfter(client, failure, after));
     }
@@ -218,11 +228,13 @@ final class TrafficRegistry {
      */
     private static boolean isHarmless(ClientName client, Failure failure, TopicNames names) {
         return failure.error().equals(Errors.UNKNOWN_TOPIC_OR_PARTITION.name())
-                && (client.isTool()
-                        || names.topic(failure.topic())
-                                .filter(known ->
-                                        known.learnedMillis() >= failure.first().toEpochMilli())
-                                .isPresent());
+                && (client.isTool() || wasCreatedSince(failure, names));
+    }
+
+    private static boolean wasCreatedSince(Failure failure, TopicNames names) {
+        return names.topic(failure.topic())
+                .filter(known -> known.learnedMillis() >= failure.first().toEpochMilli())
+                .isPresent();
     }
 
     /**
@@ -234,10 +246,11 @@ final class TrafficRegistry {
         for (Map.Entry<ClientAttribution.Key, GroupTraffic> unknownClient : unknownClients.entries()) {
             ClientAttribution.Key key = unknownClient.getKey();
             ClientName name = ClientName.of(key.streams() ? ClientRole.CONSUMER : ClientRole.OTHER, key.name());
-            unknownClient.getValue().failures().stream()
+            List<Failure> failures = unknownClient.getValue().failures();
+            failures.stream()
                     .filter(failure -> ErrorCategories.keepsOut(failure) && !failure.succeededSince())
                     .filter(failure -> !hasGotIn(name, failure) && !isHarmless(name, failure, names))
-                    .forEach(failure -> all.add(new Rejection(name, failure)));
+                    .forEach(failure -> all.add(new Rejection(name, reasonFor(failure, failures, names))));
         }
         all.sort(Comparator.comparing((Rejection each) -> each.failure.last()).reversed());
         Set<List<?>> listed = new HashSet<>();
@@ -248,6 +261,16 @@ final class TrafficRegistry {
                 .limit(MAX_REJECTED_CLIENTS)
                 .map(each -> each.among(distinct))
                 .toList();
+    }
+
+    /** Returns the error that names the reason for a failure. That is the failure itself, unless it hides a missing input. */
+    private static Failure reasonFor(Failure failure, List<Failure> ofClient, TopicNames names) {
+        return ofClient.stream()
+                .filter(other -> failure.mayHideStatus() && other.lacksInput() && !wasCreatedSince(other, names))
+                .filter(other ->
+                        !InternalTopics.isRepartitionTopic(failure.target().id(), other.topic()))
+                .findFirst()
+                .orElse(failure);
     }
 
     private record Rejection(ClientName name, Failure failure) {

@@ -120,7 +120,7 @@ public final class TrafficTracker implements ObservingFeature {
         if (event.join().isPresent()
                 || before.filter(time -> period(time) == period(now)).isEmpty()) {
             attribution.accepted(groupId, name, member);
-            store.adopt(name, member, names, now);
+            store.adopt(groupId, name, member, names, now);
         }
         group.assignmentChanged(event, member, names, now);
     }
@@ -189,7 +189,8 @@ public final class TrafficTracker implements ObservingFeature {
         if (hasNews || store.find(groupId) != null) {
             GroupTraffic group = store.group(groupId);
             group.learn(errors, inputs, names);
-            members.forEach(member -> store.adopt(ClientName.of(member.clientId()), member.source(), names, now));
+            members.forEach(
+                    member -> store.adopt(groupId, ClientName.of(member.clientId()), member.source(), names, now));
             if (hasNews) {
                 group.active(ClientRole.OTHER, now.toEpochMilli());
             }
