@@ -14,6 +14,7 @@ import dev.topoxy.monitor.observe.telemetry.ApplicationMetrics.Direction;
 import dev.topoxy.monitor.round.Verdict;
 import dev.topoxy.monitor.view.Applications;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -171,7 +172,8 @@ public record ApplicationSummary(
                     problem.evidence(),
                     problem.nextStep(),
                     problem.caution(),
-                    problem.since(),
+                    // A checkpoint keeps milliseconds, and a restart must not change this time.
+                    problem.since().truncatedTo(ChronoUnit.MILLIS),
                     problem.mayHaveBegunAt().isPresent(),
                     problem.topic().orElse(null),
                     Numbers.boxed(problem.partition()),
