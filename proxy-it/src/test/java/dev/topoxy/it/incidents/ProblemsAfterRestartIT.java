@@ -103,11 +103,18 @@ class ProblemsAfterRestartIT {
             assertThat(each.problem().path("text").asText()).startsWith(RECORDS - READ + " records wait.");
         }
         assertThat(memory.age()).isBetween(WAITED, WAITED.plusMinutes(15));
+        assertThat(memory.problem().path("beganEarlier").asBoolean()).isTrue();
         for (Gateway each : withStore) {
             assertThat(each.problem().path("text").asText()).contains("was the last to leave the group");
             assertThat(each.age()).as(each.store).isGreaterThan(Duration.ofMinutes(2));
             assertThat(each.problem().path("since").asText()).as(each.store).isEqualTo(since.get(each));
             assertThat(each.shown.exported()).as("the groups of other proxies").doesNotContain(memory.group());
+            assertThat(each.problem().has("beganEarlier")).as(each.store).isFalse();
+            await(() -> assertThat(each.shown
+                            .cluster("/applications/" + each.group() + "/timeline")
+                            .findValuesAsText("title"))
+                    .as(each.store)
+                    .anyMatch(title -> title.startsWith("Topoxy saw nothing for")));
         }
     }
 
