@@ -2,6 +2,7 @@ package dev.topoxy.filters.deploy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.topoxy.filters.description.store.DescriptionVersion;
 import dev.topoxy.filters.description.store.GroupDocument;
 import java.time.Duration;
 import java.util.List;
@@ -43,6 +44,6 @@ class CrashLoopTest extends DeploymentFixture {
     private List<Integer> numbers() {
         GroupDocument history =
                 store.history().orElseThrow().document(AppVersion.APPLICATION).orElseThrow();
-        return history.versions().stream().map(history::number).toList();
+        return history.versions().stream().map(DescriptionVersion::number).toList();
     }
 }
