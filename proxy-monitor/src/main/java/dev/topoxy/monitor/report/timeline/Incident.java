@@ -109,7 +109,16 @@ public record Incident(TimelineEvent first, List<TimelineEvent> changes) {
                 Stream.concat(changes.stream(), other.changes.stream()).toList()) {
             merged = merged.withChange(change);
         }
-        return merged.keepingIfShown(first).keepingIfShown(other.first);
+        return merged.keepingStartIfShown(first).keepingStartIfShown(other.first);
+    }
+
+    /** A user reads the title of a first entry at the incident's start, and its text at the time when it was written. */
+    private Incident keepingStartIfShown(TimelineEvent start) {
+        boolean losesHeading = start.known().shown()
+                && start.writtenAt().isAfter(start.time())
+                && !(start.time().equals(first.time())
+                        && start.account().title().equals(first.account().title()));
+        return (losesHeading ? keepingIfShown(start.heading()) : this).keepingIfShown(start);
     }
 
     private Incident withChange(TimelineEvent change) {

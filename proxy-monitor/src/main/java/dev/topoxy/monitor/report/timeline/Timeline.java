@@ -127,8 +127,10 @@ public record Timeline(List<TimelineEvent> events, Instant omittedUntil) {
             replace(all, last(same), extended);
             Incident earliest = same.size() == 1 ? extended : same.get(0);
             replace(all, earliest, earliest.withWordsOf(other));
-        } else if (event.known().shown() || select(all, event::contradicts).isEmpty()) {
-            // Of a join and a return that are the same occurrence, the one that has been shown stays.
+        } else if (event.known().shown()
+                || select(all, event::contradicts).stream().allMatch(own -> event.goesBefore(own.first()))) {
+            // Of a join and a return that are the same occurrence, one is dropped, unless both have been shown.
+
             all.removeIf(own -> !own.first().known().shown() && own.first().contradicts(event));
             all.add(other);
         }

@@ -53,6 +53,8 @@ public record TimelineEvent(
     /** Orders the words that proxies have written about the same moment. The first ones stay. */
     private static final Comparator<TimelineEvent> PRECEDENCE = Comparator.comparing(
                     (TimelineEvent event) -> !event.known().shown())
+            // Words that have been shown become a change if they lose, and a change cannot precede its incident.
+            .thenComparing(event -> event.known().shown() ? event.time() : Instant.MAX)
             .thenComparing(event -> event.known().writtenAt().orElse(Instant.MAX))
             .thenComparing(TimelineEvent::time)
             .thenComparing(event -> event.account.title + event.account.text);
@@ -260,10 +262,15 @@ public record TimelineEvent(
         return Account.of(account.severity, "Several instances " + action + ".", text.strip());
     }
 
+    /** Returns whether these words stay, rather than those that another proxy has written about the same moment. */
+    boolean goesBefore(TimelineEvent other) {
+        return PRECEDENCE.compare(this, other) < 0;
+    }
+
     /** Returns this entry, with the time and the words of another proxy's entry for the same thing if those go first. */
     TimelineEvent orWordsOf(TimelineEvent other) {
         boolean staysAsItIs = isNear(time, other.time, SAME_MOMENT)
-                ? PRECEDENCE.compare(this, other) <= 0 || (known().shown() && saysSameAs(other))
+                ? !other.goesBefore(this) || (known().shown() && saysSameAs(other))
                 : time.isBefore(other.time);
         if (staysAsItIs) {
             return this;
@@ -318,6 +325,12 @@ public record TimelineEvent(
         Provenance own = new Provenance(Optional.of(writtenAt), known().facts(), known().shown(), false);
         return new TimelineEvent(
                 first.type, first.kind, marked, at, at, Optional.empty(), 1, instances, account, Optional.of(own));
+    }
+
+    /** Returns the line that is shown at the start of an incident that was described later. */
+    TimelineEvent heading() {
+        return with(Account.of(account.severity, account.title, ""), Optional.of(Provenance.of(time, List.of())))
+                .shown();
     }
 
     /** Returns this event as a diagnosis has found it at the given time. */

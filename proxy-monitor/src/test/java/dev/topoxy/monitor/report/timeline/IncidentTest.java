@@ -143,6 +143,14 @@ class IncidentTest {
         assertMerged(one.shown(), other.shown(), first, second);
     }
 
+    @Test
+    void a_title_that_has_been_shown_keeps_its_time_if_another_proxy_has_shown_an_earlier_start() {
+        Timeline one = Timeline.EMPTY.with(found(63, problem(Kind.TRANSACTION_LOOP, 0, "23 aborts", "Look.")));
+        Timeline other = Timeline.EMPTY.with(found(60, problem(Kind.TRANSACTION_LOOP, 2, "24 aborts", "Look.")));
+
+        assertMerged(one.shown(), other.shown(), "63 23 aborts. Look.", "2 24 aborts.", "60 24 aborts. Look.");
+    }
+
     private static void assertMerged(Timeline one, Timeline other, String... expected) {
         for (Timeline merged : List.of(one.with(other), other.with(one))) {
             assertThat(merged.incidents()).hasSize(1);

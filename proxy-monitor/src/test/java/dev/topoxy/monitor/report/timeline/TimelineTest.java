@@ -70,6 +70,12 @@ class TimelineTest {
         assertThat(one.with(other)).isEqualTo(one);
         assertThat(other.with(one).events()).extracting(TimelineEvent::account).containsExactly(cameBack);
         assertThat(one.lacks(other.with(one))).isFalse();
+
+        // The store may not know that an entry has been shown, so the earlier words stay in any case.
+        Timeline stored = Timeline.EMPTY.with(List.of(returned.foundAt(at(20), List.of())));
+        Timeline restarted = Timeline.EMPTY.with(List.of(joined.foundAt(at(60), List.of())));
+        assertThat(restarted.with(stored)).isEqualTo(stored);
+        assertThat(stored.with(restarted)).isEqualTo(stored);
     }
 
     @Test
