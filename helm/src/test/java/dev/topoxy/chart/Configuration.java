@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.regex.MatchResult;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** Loads a rendered configuration as Topoxy would in its pod. */
@@ -16,6 +17,8 @@ final class Configuration {
 
     /** Matches a path, or the directory and file in a variable of a config provider. */
     private static final Pattern FILE = Pattern.compile(Pattern.quote(MOUNTS) + "([\\w.-]+[/:][\\w./-]+)");
+
+    private static final Pattern BROKER = Pattern.compile("bootstrap\\.servers: ([\\w.-]+:\\d+)");
 
     /** Values for all variables in the rendered configurations. */
     private static final Map<String, String> ENVIRONMENT = Map.of(
@@ -34,8 +37,7 @@ final class Configuration {
             String file = found.group(1).replace(':', '/');
             Path path = directory.resolve(file);
             Files.createDirectories(path.getParent());
-            Files.writeString(
-                    path, file.endsWith(".properties") ? "bootstrap.servers=SSL://kafka:9093" : "content-of-" + file);
+            Files.writeString(path, file.endsWith(".properties") ? clientFor(configuration) : "content-of-" + file);
         }
         try {
             return new ConfigLoader(directory, ENVIRONMENT)
@@ -43,5 +45,11 @@ final class Configuration {
         } catch (InvalidConfigException e) {
             throw new AssertionError(e.errors().toString(), e);
         }
+    }
+
+    /** Returns a {@code client.properties} for the configuration's brokers, if it names any. */
+    private static String clientFor(String configuration) {
+        Matcher broker = BROKER.matcher(configuration);
+        return "bootstrap.servers=SSL://" + (broker.find() ? broker.group(1) : "kafka:9093");
     }
 }
