@@ -104,7 +104,7 @@ final class KnownDifferences {
                     "repair-offset-fetch-of-a-stream-thread",
                     "/02 OffsetFetch v9/groups/0/errorCode",
                     "25",
-                    "14"),
+                    "7"),
             Known.of(
                     "The proxy fences a member that joins with a stale epoch, so that it rejoins (`streams.repairs`).",
                     "repair-join-with-an-epoch",
